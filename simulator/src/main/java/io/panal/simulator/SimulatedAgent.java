@@ -5,15 +5,20 @@ import io.panal.core.agent.AgentEffect;
 import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.Downward;
+import io.panal.core.agent.HostChecklist;
 import io.panal.core.agent.Upward;
 import io.panal.core.fence.Fences;
 import io.panal.core.fence.LeaseRequest;
+import io.panal.core.model.HostCheckResults;
+import io.panal.core.model.HostRequirement;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -33,6 +38,8 @@ final class SimulatedAgent {
     private Optional<Link> link = Optional.empty();
     private Duration period = FIRST_BEAT;
     private boolean isLooking;
+    private HostChecklist checklist = HostChecklist.NONE;
+    private HostCheckResults hostChecks = HostCheckResults.NONE;
     private Node.TlsInfo tls = new Node.TlsInfo("", "", "");
     private Membership.Report report = new Membership.Report("", Optional.empty(), Optional.empty(), "", "");
     private Consumer<Membership.Orders> member = _ -> {};
@@ -87,7 +94,7 @@ final class SimulatedAgent {
         var next = new Membership.Report(machine.name(), Optional.empty(), log, managerAddress, "");
         if (!next.equals(report)) {
             report = next;
-            link.ifPresent(open -> open.up(new Upward.OfMembership(next)));
+            link.ifPresent(open -> open.up(new Upward.OfMembership(next.withHostChecks(hostChecks))));
         }
     }
 
@@ -102,6 +109,8 @@ final class SimulatedAgent {
         containers.fence().daemonEnded();
         backlog = Optional.empty();
         isRenewing = false;
+        checklist = HostChecklist.NONE;
+        hostChecks = HostCheckResults.NONE;
         agent = new Agent();
         link.ifPresent(Link::cut);
         link = Optional.empty();
@@ -167,7 +176,7 @@ final class SimulatedAgent {
         }
         Link opened = new Link(world, network, this, manager);
         link = Optional.of(opened);
-        opened.up(new Upward.Hello(description(), machine.address(), report));
+        opened.up(new Upward.Hello(description(), machine.address(), report.withHostChecks(hostChecks)));
         beat(opened);
     }
 
@@ -175,9 +184,24 @@ final class SimulatedAgent {
         inThisLife(period, () -> {
             if (link.filter(on::equals).isPresent()) {
                 on.up(new Upward.Heartbeat());
+                checkHost();
                 beat(on);
             }
         });
+    }
+
+    private void checkHost() {
+        Map<HostRequirement, Boolean> isMet = new LinkedHashMap<>();
+        for (HostRequirement requirement : checklist.all()) {
+            isMet.put(
+                    requirement,
+                    !(requirement instanceof HostRequirement.BindSource(String path)) || machine.hasPath(path));
+        }
+        HostCheckResults next = checklist.report(isMet);
+        if (!next.equals(hostChecks)) {
+            hostChecks = next;
+            link.ifPresent(open -> open.up(new Upward.OfMembership(report.withHostChecks(next))));
+        }
     }
 
     private void inThisLife(Duration delay, Runnable deed) {
@@ -219,6 +243,8 @@ final class SimulatedAgent {
             containers.fence().watch();
             requestLeases();
         }
+        checklist = assignments.checklist().orElse(HostChecklist.NONE);
+        checkHost();
         volumes.ordered(assignments.volumes());
         hear(new AgentEvent.Ordered(session, assignments));
         assignments.membership().ifPresent(member);

@@ -5,6 +5,7 @@ import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.AgentEvent.FoundTask.Condition;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Task;
@@ -218,7 +219,8 @@ final class SimulatedContainers {
     private void prepare(Assignment order) {
         Id<Task> task = order.task();
         String image = order.spec().image();
-        Optional<String> refusal = images.refusalOf(image).or(() -> volumes.refusal(order));
+        Optional<String> refusal =
+                images.refusalOf(image).or(() -> volumes.refusal(order)).or(() -> missingBindSource(order));
         if (refusal.isPresent()) {
             tell(new AgentEvent.Failed(task, refusal.get()));
             return;
@@ -230,6 +232,15 @@ final class SimulatedContainers {
         var made = new Container(order, world.freshName() + world.freshName(), Condition.CREATED, 0, 0);
         containers.put(task, made);
         tell(new AgentEvent.Prepared(task, made.id(), made.ports()));
+    }
+
+    private Optional<String> missingBindSource(Assignment order) {
+        return order.spec().mounts().stream()
+                .filter(ContainerSpec.Mount::isBind)
+                .flatMap(mount -> order.template(machine.id(), machine.description()).expand(mount.source()).stream())
+                .filter(path -> !machine.hasPath(path))
+                .findFirst()
+                .map("invalid mount config for type \"bind\": bind source path does not exist: "::concat);
     }
 
     private void startWithLease(Id<Task> task) {

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// A host of the simulated cluster, with its daemon.
 public final class SimulatedMachine {
@@ -20,6 +22,7 @@ public final class SimulatedMachine {
     private final String name;
     private final String address;
     private final Id<Node> id;
+    private final Set<String> missingPaths = new TreeSet<>();
     private Duration skew = Duration.ZERO;
     private Instant driftSince = World.BEGINNING;
     private Duration uptimeThen = Duration.ZERO;
@@ -99,6 +102,20 @@ public final class SimulatedMachine {
 
     void slowDown(int factor) {
         slowness = factor;
+    }
+
+    /// Returns whether the host has a path. It has all that were not removed.
+    boolean hasPath(String path) {
+        return !missingPaths.contains(path);
+    }
+
+    /// From now on the host rejects tasks that bind the path. Its agent notices that by its next heartbeat.
+    void removePath(String path) {
+        missingPaths.add(path);
+    }
+
+    void createPath(String path) {
+        missingPaths.remove(path);
     }
 
     /// Counts the daemon's starts. Callbacks of an earlier one are ignored.

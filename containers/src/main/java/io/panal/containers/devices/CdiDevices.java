@@ -67,6 +67,27 @@ public final class CdiDevices {
     /// @throws IOException if a device is not available; the message names it and the reason
     public void give(List<CdiRequest> wishes, ObjectNode specification) throws IOException {
         Known known = read();
+        Set<String> requested = resolve(wishes, known);
+        Set<Path> used = new HashSet<>();
+        for (String name : requested) {
+            Described device = known.devices().get(name);
+            if (device != null) {
+                if (used.add(device.file().path())) {
+                    apply(device.file().common(), specification);
+                }
+                apply(device.edits(), specification);
+            }
+        }
+    }
+
+    /// Checks that the requested devices are described on this host.
+    ///
+    /// @throws IOException if one is not
+    public void require(CdiRequest request) throws IOException {
+        Set<String> _ = resolve(List.of(request), read());
+    }
+
+    private Set<String> resolve(List<CdiRequest> wishes, Known known) throws IOException {
         Set<String> requested = new LinkedHashSet<>();
         for (CdiRequest wish : wishes) {
             requested.addAll(wish.driver().equals(BY_NAME) ? named(wish) : gpus(wish, known));
@@ -83,16 +104,7 @@ public final class CdiDevices {
                                     missing.size() == 1 ? "it" : "them",
                                     known.wrong().stream().map("; "::concat).collect(Collectors.joining())));
         }
-        Set<Path> used = new HashSet<>();
-        for (String name : requested) {
-            Described device = known.devices().get(name);
-            if (device != null) {
-                if (used.add(device.file().path())) {
-                    apply(device.file().common(), specification);
-                }
-                apply(device.edits(), specification);
-            }
-        }
+        return requested;
     }
 
     private static void apply(ContainerEdits edits, ObjectNode specification) throws IOException {

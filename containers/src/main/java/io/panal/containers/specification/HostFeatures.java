@@ -50,7 +50,7 @@ public record HostFeatures(boolean unified, boolean swapLimited, long capabiliti
     /// The device that a user names, or all devices in a directory, with their paths in the container.
     ///
     /// @throws ContainersException if there is none
-    static List<DeviceNode> devices(IsolationPlan.Device requested) throws IOException {
+    public static List<DeviceNode> devices(IsolationPlan.Device requested) throws IOException {
         var named = Path.of(requested.source());
         if (!Files.exists(named)) {
             throw noDevice(requested, "no such file or directory");

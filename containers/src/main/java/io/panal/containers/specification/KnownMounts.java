@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Remembers the mount points below which tasks have had their files, one file for each.
 ///
@@ -82,10 +83,28 @@ public record KnownMounts(Volumes volumes) {
         return existing.map(Volumes.Volume::options).orElse(VolumeUse.driverOptions(mount));
     }
 
-    private void admit(Path source, Path mountPoint) throws IOException {
-        if (VOLATILE.stream().anyMatch(source::startsWith) || source.startsWith(volumes.dataRoot())) {
-            return;
+    /// Checks that a task could bind a path, and notes nothing. Blocks as long as the path's file system is silent.
+    ///
+    /// @throws IOException if the path is missing, or its file system is no longer mounted
+    public void requireSource(Path path) throws IOException {
+        // The kernel may serve stat(2) from its cache, but not statfs(2).
+        long _ = path.toFile().getTotalSpace();
+        Path source = path.toRealPath();
+        // The mount table is long on a busy host, and matters only below a known mount point.
+        boolean isBelowKnownMount = IntStream.rangeClosed(1, source.getNameCount())
+                .anyMatch(depth -> Files.exists(note(Path.of("/").resolve(source.subpath(0, depth)))));
+        if (isTracked(source) && isBelowKnownMount) {
+            requireMounted(
+                    source,
+                    MountTable.read().under(source).map(MountTable.Mount::place).orElse(Path.of("/")));
         }
+    }
+
+    private boolean isTracked(Path source) {
+        return VOLATILE.stream().noneMatch(source::startsWith) && !source.startsWith(volumes.dataRoot());
+    }
+
+    private void requireMounted(Path source, Path mountPoint) throws IOException {
         for (Path above = source; above != null && !above.equals(mountPoint); above = above.getParent()) {
             if (Files.exists(note(above))) {
                 throw ContainersException.invalid(
@@ -93,6 +112,13 @@ public record KnownMounts(Volumes volumes) {
                                 .formatted(above, source, note(above)));
             }
         }
+    }
+
+    private void admit(Path source, Path mountPoint) throws IOException {
+        if (!isTracked(source)) {
+            return;
+        }
+        requireMounted(source, mountPoint);
         if (mountPoint.getNameCount() > 0 && !Files.exists(note(mountPoint))) {
             synchronized (KnownMounts.class) {
                 new DurableFile(note(mountPoint)).write((mountPoint + "\n").getBytes(StandardCharsets.UTF_8));

@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
 /// @param trust the root certificates that the node should trust, and the issuer of its own certificate
 /// @param membership the leader's orders always have it
 /// @param logs empty from a leader of 0.2.0
+/// @param checklist empty from a leader before 0.3.1
 public record Assignments(
         long generation,
         List<Assignment> tasks,
@@ -30,7 +31,8 @@ public record Assignments(
         Node.Role role,
         Trust trust,
         Optional<Membership.Orders> membership,
-        Optional<LogRetention> logs) {
+        Optional<LogRetention> logs,
+        Optional<HostChecklist> checklist) {
     public Assignments {
         tasks = List.copyOf(tasks);
         volumes = List.copyOf(volumes);
@@ -41,7 +43,12 @@ public record Assignments(
         List<Assignment> changed =
                 tasks.stream().map(task -> task.withFiles(change)).toList();
         return new Assignments(
-                generation, changed, volumes, network, managers, heartbeat, role, trust, membership, logs);
+                generation, changed, volumes, network, managers, heartbeat, role, trust, membership, logs, checklist);
+    }
+
+    Assignments withChecklist(Optional<HostChecklist> next) {
+        return new Assignments(
+                generation, tasks, volumes, network, managers, heartbeat, role, trust, membership, logs, next);
     }
 
     /// @param roots PEM; empty for no change

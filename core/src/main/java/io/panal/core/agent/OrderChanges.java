@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 ///
 /// @param since the generation of the orders to which the changes apply
 /// @param rest the new orders without tasks, volumes, known networks and the nodes' addresses, and without the
-///   endpoints and services of overlays
+///   endpoints and services of overlays. It has the checklist only if that has changed
 /// @param overlays the overlays whose endpoints or services have changed
 /// @param settings the overlays that have come, gone or changed otherwise, without endpoints and services.
 ///   `rest` has no overlays: a node may be in a thousand
@@ -114,7 +114,9 @@ public record OrderChanges(
         }
         return new OrderChanges(
                 previous.generation(),
-                with(next, List.of(), List.of(), new Lists(List.of(), List.of(), List.of(), List.of())),
+                with(next, List.of(), List.of(), new Lists(List.of(), List.of(), List.of(), List.of()))
+                        .withChecklist(
+                                next.checklist().equals(previous.checklist()) ? Optional.empty() : next.checklist()),
                 Difference.between(previous.tasks(), next.tasks(), Assignment::task),
                 Difference.between(previous.volumes(), next.volumes(), VolumeOrder::key),
                 Difference.between(previous.network().known(), next.network().known(), Network::id),
@@ -161,7 +163,7 @@ public record OrderChanges(
                                 difference.on(previous.network().https().certificates(), Served::host))
                         .orElse(previous.network().https().certificates()));
         return with(
-                rest,
+                rest.withChecklist(rest.checklist().or(previous::checklist)),
                 tasks.on(previous.tasks(), Assignment::task),
                 volumes.on(previous.volumes(), VolumeOrder::key),
                 lists);
@@ -201,6 +203,7 @@ public record OrderChanges(
                 orders.role(),
                 orders.trust(),
                 orders.membership(),
-                orders.logs());
+                orders.logs(),
+                orders.checklist());
     }
 }

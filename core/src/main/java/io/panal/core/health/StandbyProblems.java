@@ -119,6 +119,15 @@ final class StandbyProblems {
         }
         boolean isSuited = Destinations.forStandby(group.group(), node -> !node.equals(group.owner()), seen.view())
                 .isPresent();
+        Optional<String> lack =
+                isSuited ? Optional.empty() : Destinations.hostObstacleElsewhere(group.group(), seen.view());
+        if (lack.isPresent()) {
+            return Optional.of(warning(
+                    "standby",
+                    group.origin().meta().updatedAt(),
+                    "is missing: " + lack.get(),
+                    "provide that on a second node"));
+        }
         return Optional.of(warning(
                 "standby",
                 group.origin().meta().updatedAt(),

@@ -5,6 +5,7 @@ import io.panal.core.manager.addresses.AddressCandidates;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.endpoints.Touched;
+import io.panal.core.manager.scheduler.HostRequirements;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
@@ -51,6 +52,8 @@ final class Changed {
                             && before.volumes().find(volume.id()).isEmpty()) {
                         cameOrWent.add(volume);
                     }
+                    collector.everyNode |=
+                            object instanceof Service service && changesHostChecks(service, before, after);
                     collector.everyNode |= object instanceof Node node
                             && before.nodes().find(node.id()).isEmpty();
                     formerly(object, before, collector);
@@ -60,6 +63,8 @@ final class Changed {
                     before.find(kind, id).ifPresent(previous -> {
                         collector.add(previous, before);
                         collector.everyNode |= previous instanceof Node;
+                        collector.everyNode |= previous instanceof Service service
+                                && HostRequirements.of(service, before).isPresent();
                         collector.everyRoute |=
                                 previous instanceof Node node && !node.release().equals(Release.CURRENT);
                         if (previous instanceof Volume volume) {
@@ -74,6 +79,13 @@ final class Changed {
             after.servicesClaimingRoutes().forEach(service -> collector.routesOf(service, after));
         }
         return new Dispatcher.Concern(collector.nodes, collector.networks, collector.everyNode);
+    }
+
+    private static boolean changesHostChecks(Service service, View before, View after) {
+        return !before.services()
+                .find(service.id())
+                .flatMap(previous -> HostRequirements.of(previous, before))
+                .equals(HostRequirements.of(service, after));
     }
 
     private static void formerly(Stored<?> object, View before, Collector collector) {

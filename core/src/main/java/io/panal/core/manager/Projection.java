@@ -8,6 +8,7 @@ import io.panal.core.manager.keys.Secrets;
 import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.orchestrator.Verdicts;
 import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.manager.scheduler.NodeSuitability;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
@@ -160,7 +161,9 @@ public final class Projection {
                     && task.isAssigned()
                     && !task.isEnded()
                     && task.desiredState() != TaskState.READY
-                    && task.status().state() != goal) {
+                    && task.status().state() != goal
+                    && !(task.isDesired()
+                            && NodeSuitability.expectedRejection(task, view).isPresent())) {
                 TaskStatus status = TaskStatus.of(turn.now(), goal, "");
                 turn.put(task.seen(
                         task.status().containerStatus().map(status::inContainer).orElse(status)));

@@ -12,6 +12,7 @@ import io.panal.core.manager.orchestrator.Services;
 import io.panal.core.manager.orchestrator.Verdicts;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.Filters;
+import io.panal.core.manager.scheduler.HostCheckHolds;
 import io.panal.core.manager.scheduler.Scheduler;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Plan;
@@ -110,6 +111,7 @@ final class TurnSteps {
         allocator.departed();
         NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.of(turn, agenda::askAgain));
         held.addAll(Dependencies.hold(turn));
+        held.addAll(HostCheckHolds.of(turn, agenda::askAgain));
         List<Task> fenced = FencedSlots.hold(turn, held);
         // The rest needs none of the scheduler's changes, so the draft's view need not store them.
         View allocated = turn.view();

@@ -52,6 +52,7 @@ public record Membership(
     /// @param conditions what it finds wrong with its host
     /// @param pullsEarly whether it pulls the images of an update beside the old tasks; release 0.2.0 does not
     /// @param addresses empty from release 0.2.0
+    /// @param hostChecks empty before release 0.3.1. Older managers may drop it, because each session repeats it
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Report(
             String host,
@@ -61,7 +62,8 @@ public record Membership(
             String problem,
             List<Condition> conditions,
             boolean pullsEarly,
-            Optional<AddressReport> addresses) {
+            Optional<AddressReport> addresses,
+            Optional<HostCheckResults> hostChecks) {
 
         public Report(
                 String host,
@@ -70,7 +72,16 @@ public record Membership(
                 String managerAddress,
                 String problem,
                 List<Condition> conditions) {
-            this(host, certificateEnd, log, managerAddress, problem, conditions, true, Optional.empty());
+            this(
+                    host,
+                    certificateEnd,
+                    log,
+                    managerAddress,
+                    problem,
+                    conditions,
+                    true,
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         public Report(
@@ -83,12 +94,34 @@ public record Membership(
         }
 
         public Report withConditions(List<Condition> next) {
-            return new Report(host, certificateEnd, log, managerAddress, problem, next, pullsEarly, addresses);
+            return new Report(
+                    host, certificateEnd, log, managerAddress, problem, next, pullsEarly, addresses, hostChecks);
         }
 
         public Report withAddresses(AddressReport next) {
             return new Report(
-                    host, certificateEnd, log, managerAddress, problem, conditions, pullsEarly, Optional.of(next));
+                    host,
+                    certificateEnd,
+                    log,
+                    managerAddress,
+                    problem,
+                    conditions,
+                    pullsEarly,
+                    Optional.of(next),
+                    hostChecks);
+        }
+
+        public Report withHostChecks(HostCheckResults next) {
+            return new Report(
+                    host,
+                    certificateEnd,
+                    log,
+                    managerAddress,
+                    problem,
+                    conditions,
+                    pullsEarly,
+                    addresses,
+                    Optional.of(next));
         }
 
         public Report {

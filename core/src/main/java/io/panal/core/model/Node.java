@@ -177,6 +177,11 @@ public record Node(
                 .orElse(AddressReport.NONE);
     }
 
+    /// Returns the last results of its host checks; empty if its release makes none.
+    public Optional<HostCheckResults> hostChecks() {
+        return observed.flatMap(Membership::report).flatMap(Membership.Report::hostChecks);
+    }
+
     /// Whether it gets new tasks only if no other node accepts them.
     public boolean isImpaired() {
         List<Condition> reported = conditions();

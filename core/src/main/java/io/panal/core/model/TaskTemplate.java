@@ -74,6 +74,10 @@ public final class TaskTemplate {
         values.put(".Task.ID", task.task().value());
         values.put(".Task.Name", task.name());
         values.put(".Task.Slot", task.place());
+        addNode(node, description);
+    }
+
+    private void addNode(Id<Node> node, Node.Description description) {
         values.put(".Node.ID", node.value());
         values.put(".Node.Hostname", description.hostname());
         values.put(".Node.Platform.Architecture", description.platform().architecture());
@@ -126,6 +130,13 @@ public final class TaskTemplate {
         if (slot > 0) {
             template.values.put(".Task.Slot", Integer.toString(slot));
         }
+        return template;
+    }
+
+    /// Returns a template that knows the values which all tasks of a slot would have on one node.
+    public static TaskTemplate ofSlotOn(Service service, int slot, Node node) {
+        TaskTemplate template = ofSlot(service, slot);
+        node.description().ifPresent(description -> template.addNode(node.id(), description));
         return template;
     }
 

@@ -1,5 +1,6 @@
 package io.panal.core.whatif;
 
+import io.panal.core.manager.scheduler.NodeSuitability;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -27,7 +28,10 @@ record Scenario(Node node, boolean isDrain, boolean hasQuorum, View before, View
 
     /// Whether a task of `after` runs or starts in the end.
     boolean acts(Task task) {
-        return task.isLive() && (isDrain ? task.isAssigned() : isElsewhere(task)) && (hasQuorum || !task.isLeased());
+        return task.isLive()
+                && (isDrain ? task.isAssigned() : isElsewhere(task))
+                && (hasQuorum || !task.isLeased())
+                && NodeSuitability.expectedRejection(task, after).isEmpty();
     }
 
     /// Whether a service that has tasks now is left without any. A job serves nobody.

@@ -74,6 +74,7 @@ final class ServiceConsequences {
         List<Task> moved = new ArrayList<>();
         List<Task> waiting = new ArrayList<>();
         List<Task> staying = new ArrayList<>();
+        List<Task> rejected = new ArrayList<>();
         List<Task> ended = new ArrayList<>();
         for (Task task : tasks) {
             Optional<Task> next = scenario.hasQuorum()
@@ -85,6 +86,9 @@ final class ServiceConsequences {
                 ended.add(task);
             } else if (!next.get().isAssigned()) {
                 waiting.add(next.get());
+            } else if (NodeSuitability.expectedRejection(next.get(), scenario.after())
+                    .isPresent()) {
+                rejected.add(next.get());
             } else {
                 (scenario.isElsewhere(next.get()) ? moved : staying).add(next.get());
             }
@@ -96,6 +100,9 @@ final class ServiceConsequences {
         }
         if (!waiting.isEmpty()) {
             found.add(waiting(waiting).withTasks(waiting.size()));
+        }
+        if (!rejected.isEmpty()) {
+            found.add(rejection(rejected).withTasks(rejected.size()));
         }
         if (!staying.isEmpty()) {
             found.add(staying(staying).withTasks(staying.size()));
@@ -173,6 +180,13 @@ final class ServiceConsequences {
                         first.status().is(TaskStatus.Reason.NO_SUITABLE_NODE)
                                 ? NodeSuitability.cure(first, after)
                                 : "");
+    }
+
+    private Consequence rejection(List<Task> successors) {
+        String reason = NodeSuitability.expectedRejection(successors.getFirst(), scenario.after())
+                .orElseThrow();
+        return shortage(Kind.TASKS_WAIT, Severity.WARNING, counted(successors, "find") + " no suitable node: " + reason)
+                .withCure("provide that on another node");
     }
 
     private Consequence staying(List<Task> tasks) {

@@ -1,6 +1,7 @@
 package io.panal.core.whatif;
 
 import io.panal.core.fence.Fences;
+import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.volumes.Takeovers;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Label;
@@ -8,6 +9,7 @@ import io.panal.core.model.Problem.Subject;
 import io.panal.core.model.Service;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
+import io.panal.core.store.View;
 import io.panal.core.text.Durations;
 import io.panal.core.volume.Repositories;
 import io.panal.core.volume.StandbyGroup;
@@ -148,7 +150,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
     private Consequence withoutStandby() {
         VolumeSettings settings = VolumeSettings.of(volume);
         String standby = settings.standbyInterval().isPresent()
-                ? "its standby has no whole copy yet: see `panal volume ls`"
+                ? explainMissingCopy()
                 : "give it a standby with the label `%s=60s`".formatted(Label.VOLUME_STANDBY);
         Optional<Duration> age = volume.backups().lastGood().map(backup -> age(backup.at()));
         if (age.isEmpty()) {
@@ -168,6 +170,15 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                                 isOnNode ? ", and is lost too unless other nodes share its directory" : ""))
                 .withDataAge(age.get())
                 .withCure("afterwards, run `panal volume restore %s`; %s".formatted(volume.name(), standby));
+    }
+
+    private String explainMissingCopy() {
+        View view = scenario.before();
+        Optional<String> lack = volume.standby().isEmpty()
+                ? Destinations.hostObstacleElsewhere(VolumeClaims.group(volume.name(), view), view)
+                : Optional.empty();
+        return lack.map("it has no standby, because %s: provide that"::formatted)
+                .orElse("its standby has no whole copy yet: see `panal volume ls`");
     }
 
     /// The leader's clock may be ahead of this manager's.

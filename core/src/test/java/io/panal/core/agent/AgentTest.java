@@ -100,6 +100,7 @@ class AgentTest {
                         Node.Role.WORKER,
                         Assignments.Trust.UNSAID,
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
     }
 

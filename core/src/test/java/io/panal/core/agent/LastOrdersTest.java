@@ -61,6 +61,7 @@ class LastOrdersTest {
                 chance.nextBoolean() ? Node.Role.MANAGER : Node.Role.WORKER,
                 Assignments.Trust.UNSAID,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -164,6 +165,7 @@ class LastOrdersTest {
                 any.role(),
                 any.trust(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
 
         Downward word = manager.told("session", orders);
@@ -218,6 +220,7 @@ class LastOrdersTest {
                 Duration.ofSeconds(5),
                 Node.Role.WORKER,
                 Assignments.Trust.UNSAID,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -277,6 +280,7 @@ class LastOrdersTest {
                     Duration.ofSeconds(5),
                     Node.Role.WORKER,
                     Assignments.Trust.UNSAID,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
             kept = heard(manager.told("session", orders)).tasks();

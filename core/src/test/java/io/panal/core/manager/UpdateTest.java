@@ -172,7 +172,15 @@ class UpdateTest {
         FakeCluster cluster = FakeCluster.of(2);
         cluster.updateNode(FakeCluster.MANAGER, Node.Availability.DRAIN);
         cluster.report = Optional.of(new Membership.Report(
-                "", Optional.empty(), Optional.empty(), "", "", List.of(), pullsEarly, Optional.empty()));
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                "",
+                "",
+                List.of(),
+                pullsEarly,
+                Optional.empty(),
+                Optional.empty()));
         cluster.changeLeader();
         Id<Service> web = cluster.create(replicated("web", 1, "web:1"));
         cluster.settle();

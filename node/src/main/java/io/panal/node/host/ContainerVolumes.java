@@ -81,6 +81,11 @@ public final class ContainerVolumes {
         return new KnownMounts(volumes).admit(mounts);
     }
 
+    /// See [KnownMounts#requireSource].
+    public void requireSource(String path) throws IOException {
+        new KnownMounts(volumes).requireSource(found(path));
+    }
+
     /// See [KnownMounts#hasDriverOptions].
     public boolean hasDriverOptions(List<ContainerSpec.Mount> mounts) throws IOException {
         return new KnownMounts(volumes).hasDriverOptions(mounts);

@@ -12,6 +12,7 @@ import io.panal.core.agent.AgentEffect;
 import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.Downward;
+import io.panal.core.agent.HostChecklist;
 import io.panal.core.agent.LastOrders;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
@@ -125,6 +126,9 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         work.volumes().start(reports -> outgoing.add(new Upward.OfVolumes(reports)));
         work.load().start(report -> outgoing.add(new Upward.OfLoad(report)));
         work.fences().sendRequestsTo(request -> outgoing.add(new Upward.OfLeases(request)));
+        work.requirements().start(this::report);
+        // The first greeting must already say that results are to come.
+        report();
         var _ = loop.start();
         sender.start();
         contact.seek();
@@ -153,7 +157,11 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         var next = new Upward.Hello(
                 given.description(),
                 given.address(),
-                given.report().orElseThrow().withConditions(health.conditions()).withAddresses(health.addresses()));
+                given.report()
+                        .orElseThrow()
+                        .withConditions(health.conditions())
+                        .withAddresses(health.addresses())
+                        .withHostChecks(work.requirements().results()));
         hello = next;
         LeaderContact.Heard heard = contact.heard();
         if (next.equals(said) || heard.session() != NodeFacts.Session.OPEN || lastWord.isPresent()) {
@@ -230,6 +238,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         work.volumes().ordered(assignments.volumes());
         work.fences().ordered(assignments.tasks());
         work.load().ordered(assignments);
+        work.requirements().onOrders(assignments.checklist().orElse(HostChecklist.NONE));
         work.keptLogs().limit(assignments.logs());
         try {
             if (loop.offer(new AgentEvent.Ordered(session, assignments), bytes, ManagerRuntime.ROOM_TIMEOUT)) {

@@ -88,6 +88,7 @@ public final class TaskWork implements AutoCloseable {
     private final TaskHooks hooks;
     private final ContainerVolumes mounted;
     private final LoadReporter load;
+    private final HostRequirementWatch requirements;
     private final Map<String, Id<Task>> taskByContainer = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("work-", 0).factory());
@@ -114,6 +115,13 @@ public final class TaskWork implements AutoCloseable {
         this.agent = agent;
         this.hooks = new TaskHooks(containers, creation);
         this.load = new LoadReporter(containers, proxy.counter());
+        this.requirements =
+                new HostRequirementWatch(new HostRequirementProbe(host)::isMet, HostRequirementWatch.SILENCE_TIMEOUT);
+    }
+
+    /// Returns the part that checks what services need on this host. It ends with this one.
+    public HostRequirementWatch requirements() {
+        return requirements;
     }
 
     /// The part that measures services that scale. It ends with this one.
@@ -592,6 +600,7 @@ public final class TaskWork implements AutoCloseable {
         threads.shutdownNow();
         network.close();
         load.close();
+        requirements.close();
         volumes.close();
         LOG.log(INFO, "work ended");
     }

@@ -192,9 +192,12 @@ final class VolumeControl {
                         .filter(Filters::takesTasks)
                         .or(() -> Destinations.forGroup(group, "", view));
         if (target.isEmpty()) {
-            return new Response.Conflict(
-                    "no node suits the services of volume %s: add a node, or change their constraints"
-                            .formatted(volume.name()));
+            return new Response.Conflict("no node suits the services of volume %s: %s"
+                    .formatted(
+                            volume.name(),
+                            Destinations.hostObstacleElsewhere(group, view)
+                                    .map("%s. Provide that first"::formatted)
+                                    .orElse("add a node, or change their constraints")));
         }
         // The task that is to be replaced holds the resources that its successor needs.
         boolean isHome = volume.isOwnedBy(target.get().id()) && !target.get().isDown();

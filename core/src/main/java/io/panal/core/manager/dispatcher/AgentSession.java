@@ -131,7 +131,8 @@ final class AgentSession {
                 desired.role(),
                 desired.trust(),
                 desired.membership(),
-                desired.logs());
+                desired.logs(),
+                desired.checklist());
         if (!isSameNetwork) {
             await(next.generation());
         }
@@ -158,6 +159,7 @@ final class AgentSession {
                 && one.heartbeat().equals(other.heartbeat())
                 && one.membership().equals(other.membership())
                 && one.logs().equals(other.logs())
+                && one.checklist().equals(other.checklist())
                 && one.trust().equals(other.trust());
     }
 }

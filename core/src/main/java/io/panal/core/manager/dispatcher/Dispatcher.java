@@ -69,6 +69,7 @@ public final class Dispatcher {
     private final List<ManagerEffect> partings = new ArrayList<>();
     private final Quarantine quarantine = new Quarantine();
     private final Endpoints endpoints = new Endpoints(quarantine);
+    private final HostChecklists checklists = new HostChecklists(quarantine);
     private Instant watched;
     private Instant resumed;
     private Instant lastArrival = Instant.EPOCH;
@@ -420,6 +421,7 @@ public final class Dispatcher {
                         }));
         if (concern.everyNode()) {
             endpoints.forgetShared();
+            checklists.invalidate();
             sessions.forEach(this::stale);
         }
         version = view.version();
@@ -439,6 +441,7 @@ public final class Dispatcher {
     /// Marks all nodes, because it is unknown what has changed.
     public void forgetOrders() {
         endpoints.forget();
+        checklists.invalidate();
         sessions.values().forEach(session -> session.tasks().forget());
         sessions.forEach(this::stale);
     }
@@ -487,8 +490,9 @@ public final class Dispatcher {
         } else {
             awaiting.add(id);
         }
-        Optional<Assignments> next =
-                session.tell(Orders.of(node.get(), common, endpoints, session.tasks()), view.version());
+        Optional<Assignments> next = session.tell(
+                Orders.of(node.get(), common, endpoints, session.tasks(), checklists.of(node.get(), view)),
+                view.version());
         next.ifPresent(_ -> session.rest(queue.sent(moment.now(), limits.orderSpacing(), sessions.size())));
         return next.map(orders -> new ManagerEffect.Assign(id, session.name(), orders));
     }

@@ -2,6 +2,7 @@ package io.panal.core.manager.dispatcher;
 
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Assignments;
+import io.panal.core.agent.HostChecklist;
 import io.panal.core.agent.LogRetention;
 import io.panal.core.expansion.TaskPayloads;
 import io.panal.core.manager.endpoints.Endpoints;
@@ -72,7 +73,7 @@ final class Orders {
         }
     }
 
-    static Assignments of(Node node, Common common, Endpoints endpoints, TaskOrders tasks) {
+    static Assignments of(Node node, Common common, Endpoints endpoints, TaskOrders tasks, HostChecklist checklist) {
         return new Assignments(
                 0,
                 tasks.assignments(),
@@ -86,7 +87,8 @@ final class Orders {
                         node.membership().phase(),
                         common.generation(),
                         node.membership().dismissed())),
-                common.logs());
+                common.logs(),
+                Optional.of(checklist));
     }
 
     private static Assignments.Trust trust(Cluster.Authority authority) {

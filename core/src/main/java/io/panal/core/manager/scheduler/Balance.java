@@ -44,6 +44,7 @@ public final class Balance {
     /// Where the tasks of one service are, after the moves so far.
     private final class Layout {
         private final Need need;
+        private final NodeSuitability suitability;
         private final List<String> labels;
         /// Even numbers of tasks are not worth a copy of a volume.
         private final boolean hasVolumes;
@@ -54,6 +55,7 @@ public final class Balance {
 
         Layout(Service service, List<Task> tasks) {
             need = Need.of(view.revisions().require(service.revision()));
+            suitability = new NodeSuitability(view, need);
             hasVolumes =
                     tasks.stream().anyMatch(task -> !VolumeClaims.of(task, view).isEmpty());
             labels = Spread.labels(need.revision().spec());
@@ -91,6 +93,7 @@ public final class Balance {
 
         boolean canTake(Node node) {
             return !node.isImpaired()
+                    && suitability.hostObstacle(node).isEmpty()
                     && new Candidate(node, load(node.id()), 0, replicas(node, labels.size()))
                             .refusal(need)
                             .isEmpty();

@@ -28,6 +28,42 @@ public final class Destinations {
 
     /// The same without advice.
     public static Optional<String> obstacle(VolumeClaims.Group group, Node node, View view) {
+        return schedulingObstacle(group, node, view).or(() -> hostObstacle(group, node, view));
+    }
+
+    /// Returns what the host of a node lacks that would otherwise suit the group, and has none of its volumes.
+    public static Optional<String> hostObstacleElsewhere(VolumeClaims.Group group, View view) {
+        List<Volume> volumes = group.volumes(view);
+        return view.nodes().all().stream()
+                .filter(node -> volumes.stream().noneMatch(volume -> volume.isOwnedBy(node.id())))
+                .filter(node -> schedulingObstacle(group, node, view).isEmpty())
+                .flatMap(node -> hostObstacle(group, node, view).stream())
+                .findFirst();
+    }
+
+    /// Says what a node has not checked yet for the group's services, as just after the start of its daemon.
+    public static Optional<String> pendingCheck(VolumeClaims.Group group, Node node, View view) {
+        return group.services().stream()
+                .flatMap(service -> NodeSuitability.forService(service, view).pendingCheck(node).stream())
+                .findFirst()
+                .map(requirement -> "%s has not checked %s yet".formatted(node.hostname(), requirement));
+    }
+
+    private static Optional<String> hostObstacle(VolumeClaims.Group group, Node node, View view) {
+        return group.services().stream()
+                .flatMap(
+                        service -> NodeSuitability.forService(service, view)
+                                .hostObstacle(node)
+                                .map(clause -> describe(service, node, clause))
+                                .stream())
+                .findFirst();
+    }
+
+    private static String describe(Service service, Node node, String clause) {
+        return "service %s cannot run on %s, which %s".formatted(service.spec().name(), node.hostname(), clause);
+    }
+
+    private static Optional<String> schedulingObstacle(VolumeClaims.Group group, Node node, View view) {
         if (!Filters.takesTasks(node)) {
             return Optional.of("node %s %s".formatted(node.hostname(), NodeSuitability.unavailable(node)));
         }
@@ -37,8 +73,7 @@ public final class Destinations {
             Optional<String> reason = NodeSuitability.clause(
                     need, node, new Candidate(node, load, 0, view.loads().share(service.id(), node.id())), view);
             if (reason.isPresent()) {
-                return Optional.of("service %s cannot run on %s, which %s"
-                        .formatted(service.spec().name(), node.hostname(), reason.get()));
+                return Optional.of(describe(service, node, reason.get()));
             }
             load = load.moved(need.reserved(), 1, 1);
         }
@@ -63,6 +98,7 @@ public final class Destinations {
                 .filter(node ->
                         isAdmitted.test(node.id()) && refusal(group, node, view).isEmpty())
                 .min(Comparator.comparing(Node::isImpaired)
+                        .thenComparing(node -> pendingCheck(group, node, view).isPresent())
                         .thenComparing(node -> members.getOrDefault(node.id(), 0))
                         .thenComparingInt(node -> view.volumesOn(node.id()).size())
                         .thenComparingInt(node -> view.loads().of(node.id()).tasks()));

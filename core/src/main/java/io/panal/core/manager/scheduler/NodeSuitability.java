@@ -1,38 +1,54 @@
 package io.panal.core.manager.scheduler;
 
+import io.panal.core.model.HostCheckResults;
+import io.panal.core.model.HostRequirement;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
+import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /// Whether each node would accept another task of a service, and the first reason why not, with numbers.
+///
+/// A node that lacks something on its host gets no volume and no standby, and gets a task only if no other node takes
+/// it. It then rejects the task as Docker does, so that the user sees the error and an update fails.
 public final class NodeSuitability {
     private static final long GIB = 1L << 30;
     private static final long MIB = 1L << 20;
 
     private final View view;
     private final Need need;
+    private final Optional<HostRequirements> requirements;
 
-    private NodeSuitability(View view, Need need) {
+    NodeSuitability(View view, Need need) {
         this.view = view;
         this.need = need;
+        this.requirements = view.services()
+                .find(need.service())
+                .filter(service -> service.revision().equals(need.revision().id()))
+                .flatMap(service -> HostRequirements.of(service, view));
     }
 
     /// @param reason empty if the node would accept the task
     public record OnNode(Id<Node> node, Optional<String> reason) {}
 
+    static NodeSuitability forService(Service service, View view) {
+        return new NodeSuitability(view, Need.of(view.revisions().require(service.revision())));
+    }
+
     /// All nodes, ordered by id.
     public static List<OnNode> of(Service service, View view) {
-        var suitability = new NodeSuitability(view, Need.of(view.revisions().require(service.revision())));
+        NodeSuitability suitability = forService(service, view);
         return view.nodes().all().stream()
                 .map(node -> new OnNode(node.id(), suitability.reason(node)))
                 .toList();
@@ -80,6 +96,57 @@ public final class NodeSuitability {
         });
     }
 
+    /// Returns why the node of a task that has not started will reject it: `NODE lacks the bind source /srv`.
+    public static Optional<String> expectedRejection(Task task, View view) {
+        if (task.status().state() != TaskState.ASSIGNED) {
+            return Optional.empty();
+        }
+        var suitability = new NodeSuitability(view, Need.of(view.revisionOf(task)));
+        return task.nodeId()
+                .flatMap(view.nodes()::find)
+                .flatMap(node -> suitability.hostObstacle(node).map(reason -> node.hostname() + " " + reason));
+    }
+
+    /// Returns what a node's host is known to lack for the task, as a clause that can follow "which".
+    Optional<String> hostObstacle(Node node) {
+        return findRequirement(node, HostCheckResults::lacks)
+                .or(() -> missingAddress(node))
+                .map("lacks "::concat);
+    }
+
+    /// Names a requirement on which a node has yet to report.
+    Optional<String> pendingCheck(Node node) {
+        return requirements.filter(HostRequirements::needsConfirmation).isPresent()
+                ? findRequirement(node, HostCheckResults::isPending)
+                : Optional.empty();
+    }
+
+    private Optional<String> findRequirement(Node node, BiPredicate<HostCheckResults, HostRequirement> condition) {
+        if (requirements.isEmpty() || node.hostChecks().isEmpty()) {
+            return Optional.empty();
+        }
+        HostCheckResults results = node.hostChecks().get();
+        return requirements.get().on(node).stream()
+                .filter(requirement -> condition.test(results, requirement))
+                .findFirst()
+                .map(HostRequirement::describe);
+    }
+
+    /// Names an address of a host port that the node does not have. A moving address may still come to it.
+    private Optional<String> missingAddress(Node node) {
+        for (PortConfig port : need.revision().hostPorts()) {
+            String address = port.address();
+            boolean isAvailable = address.isEmpty()
+                    || node.hasAddress(address)
+                    || node.addressReport().hosts().anyMatch(address::equals)
+                    || node.addressReport().stateOf(address).isPresent();
+            if (!isAvailable) {
+                return Optional.of("the address " + address);
+            }
+        }
+        return Optional.empty();
+    }
+
     /// For a node that takes no tasks.
     static String unavailable(Node node) {
         if (node.status().state() != Node.State.READY) {
@@ -90,7 +157,10 @@ public final class NodeSuitability {
 
     private Optional<String> reason(Node node) {
         Candidate candidate = Candidate.of(node, need, view);
-        return candidate.refusal(need).map(refusal -> told(refusal, node, candidate));
+        return candidate
+                .refusal(need)
+                .map(refusal -> told(refusal, node, candidate))
+                .or(() -> hostObstacle(node));
     }
 
     private String told(Refusal refusal, Node node, Candidate candidate) {

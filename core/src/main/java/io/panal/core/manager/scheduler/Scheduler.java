@@ -3,7 +3,6 @@ package io.panal.core.manager.scheduler;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.core.model.PortConfig;
 import io.panal.core.model.Rebalance;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
@@ -94,7 +93,9 @@ public final class Scheduler {
                 .filter(predecessor -> Succession.fitsAfter(predecessor, need, view))
                 .flatMap(Task::nodeId)
                 .flatMap(view.nodes()::find)
-                .filter(found -> !found.isImpaired());
+                .filter(found -> !found.isImpaired())
+                .filter(found ->
+                        new NodeSuitability(view, need).hostObstacle(found).isEmpty());
         node.ifPresent(found -> confirm(task, Optional.of(found.id()), need));
         return node.isPresent();
     }
@@ -153,25 +154,9 @@ public final class Scheduler {
                 task.nodeId().ifPresent(node -> failures.merge(node, weight, Integer::sum));
             }
         }
-        lackingAddress(revision)
-                .forEach(node -> failures.merge(node.id(), turn.limits().failuresTolerated(), Integer::sum));
+
         failures.values().removeIf(count -> count < turn.limits().failuresTolerated());
         return failures;
-    }
-
-    /// The nodes without the address of a host port. They come last instead of being refused, because a node
-    /// may have got the address since it connected.
-    private List<Node> lackingAddress(Id<Revision> revision) {
-        List<String> addresses = turn.view().revisions().require(revision).hostPorts().stream()
-                .map(PortConfig::address)
-                .filter(address -> !address.isEmpty())
-                .distinct()
-                .toList();
-        return addresses.isEmpty()
-                ? List.of()
-                : turn.view().nodes().all().stream()
-                        .filter(node -> !addresses.stream().allMatch(node::hasAddress))
-                        .toList();
     }
 
     private boolean isRejectedWithBind(Task task) {

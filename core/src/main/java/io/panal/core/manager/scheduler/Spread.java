@@ -40,12 +40,16 @@ final class Spread {
     private final Branch root;
     /// The last resort, so that a condition of all nodes stops no service.
     private final Queue impaired;
+    /// The nodes that will probably reject the task. They come after all others.
+    private Optional<Queue> lacking = Optional.empty();
+    private final NodeSuitability suitability;
 
     /// @param failures the failures of the revision by node, where there are enough to count
     Spread(Need need, View view, Map<Id<Node>, Integer> failures) {
         this.need = need;
         this.view = view;
         this.failures = failures;
+        this.suitability = new NodeSuitability(view, need);
         this.impaired = new Queue(need, Collections.emptyIterator());
         this.labels = labels(need.revision().spec());
         Map<Id<Node>, Integer> shares = new LinkedHashMap<>();
@@ -84,7 +88,7 @@ final class Spread {
         return view.loads().ranking().stream()
                 .filter(load -> shares.getOrDefault(load.node(), 0) == replicas && !apart.contains(load.node()))
                 .flatMap(load -> view.nodes().find(load.node()).stream()
-                        .filter(need::suits)
+                        .filter(this::suits)
                         .map(node -> candidate(node, load, replicas)));
     }
 
@@ -104,7 +108,7 @@ final class Spread {
                     value(node, label), _ -> new Branch(new Queue(need, Collections.emptyIterator())));
             branch.replicas += replicas;
         }
-        if (need.suits(node)) {
+        if (suits(node)) {
             (node.isImpaired() ? impaired : branch.nodes)
                     .add(candidate(node, view.loads().of(node.id()), replicas));
         }
@@ -125,7 +129,27 @@ final class Spread {
 
     /// Assigns a task to the best node, and returns the node.
     Optional<Candidate> take() {
-        return take(root).or(impaired::take);
+        return take(root).or(impaired::take).or(this::takeLacking);
+    }
+
+    private boolean suits(Node node) {
+        return need.suits(node) && suitability.hostObstacle(node).isEmpty();
+    }
+
+    private Optional<Candidate> takeLacking() {
+        if (lacking.isEmpty()) {
+            lacking = Optional.of(new Queue(
+                    need,
+                    view.nodes().all().stream()
+                            .filter(node -> suitability.hostObstacle(node).isPresent())
+                            .map(node -> candidate(
+                                    node,
+                                    view.loads().of(node.id()),
+                                    view.loads().share(need.service(), node.id())))
+                            .sorted(Candidate.BEST)
+                            .iterator()));
+        }
+        return lacking.get().take();
     }
 
     private Optional<Candidate> take(Branch branch) {

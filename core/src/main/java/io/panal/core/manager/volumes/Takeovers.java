@@ -51,6 +51,10 @@ public final class Takeovers {
         return obstacle(group, view)
                 .or(() -> unfenced(group, view))
                 .or(() -> withoutImage(group))
+                .or(() -> Destinations.pendingCheck(
+                        group.group(),
+                        view.nodes().require(group.standby().orElseThrow().node()),
+                        view))
                 .or(() -> tooOld(group, now));
     }
 

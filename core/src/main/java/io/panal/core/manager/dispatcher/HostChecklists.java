@@ -1,0 +1,78 @@
+package io.panal.core.manager.dispatcher;
+
+import io.panal.core.agent.HostChecklist;
+import io.panal.core.manager.scheduler.HostRequirements;
+import io.panal.core.manager.turn.Quarantine;
+import io.panal.core.model.HostCheckResults;
+import io.panal.core.model.HostRequirement;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Computes what each node checks on its host, and caches that until a service's requirements or the node change.
+final class HostChecklists {
+    private final Quarantine quarantine;
+    private final Map<Id<Node>, Cached> byNode = new LinkedHashMap<>();
+    private List<HostRequirements> services = List.of();
+    private boolean isStale = true;
+
+    private record Cached(long nodeVersion, HostChecklist checklist) {}
+
+    HostChecklists(Quarantine quarantine) {
+        this.quarantine = quarantine;
+    }
+
+    /// Notes that the requirements of a service may have changed, or that a node may be gone.
+    void invalidate() {
+        isStale = true;
+    }
+
+    HostChecklist of(Node node, View view) {
+        if (isStale) {
+            refresh(view);
+        }
+        if (services.isEmpty()) {
+            return HostChecklist.NONE;
+        }
+        long version = node.meta().version().index();
+        Cached cached = byNode.get(node.id());
+        if (cached == null || cached.nodeVersion() != version) {
+            cached = new Cached(version, compute(node));
+            byNode.put(node.id(), cached);
+        }
+        return cached.checklist();
+    }
+
+    private void refresh(View view) {
+        List<HostRequirements> next = view.services().all().stream()
+                .flatMap(service -> quarantine.attempt(service.id(), () -> HostRequirements.of(service, view)).stream())
+                .sorted(Comparator.comparing(HostRequirements::priority))
+                .toList();
+        if (!next.equals(services) || byNode.size() > view.nodes().size()) {
+            byNode.clear();
+        }
+        services = next;
+        isStale = false;
+    }
+
+    private HostChecklist compute(Node node) {
+        Set<HostRequirement> listed = new LinkedHashSet<>();
+        List<HostRequirement> toConfirm = new ArrayList<>();
+        List<HostRequirement> others = new ArrayList<>();
+        for (HostRequirements service : services) {
+            for (HostRequirement requirement : service.on(node)) {
+                if (listed.size() < HostCheckResults.REQUIREMENTS_MAX && listed.add(requirement)) {
+                    (service.needsConfirmation() ? toConfirm : others).add(requirement);
+                }
+            }
+        }
+        return new HostChecklist(toConfirm, others);
+    }
+}

@@ -1,0 +1,65 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/// Holds back a task that would pin a new volume, until the nodes have checked what it needs on their hosts.
+///
+/// Any other task simply tries the next node after a rejection.
+public final class HostCheckHolds {
+    /// Limits the wait for a node that is slow, or whose file system hangs.
+    private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(5);
+
+    private HostCheckHolds() {}
+
+    /// Returns the tasks that must not get a node in this turn.
+    public static List<Id<Task>> of(Turn turn, BiConsumer<Id<Service>, Instant> askAgain) {
+        View view = turn.view();
+        Map<Id<Service>, Boolean> isPending = new TreeMap<>();
+        List<Id<Task>> held = new ArrayList<>();
+        for (Task task : turn.waiting()) {
+            if (!turn.attends(task.serviceId()) || !pinsVolume(task, view)) {
+                continue;
+            }
+            Instant deadline = turn.dated(task.meta().createdAt()).plus(RESULT_TIMEOUT);
+            if (deadline.isAfter(turn.now())
+                    && isPending.computeIfAbsent(
+                            task.serviceId(),
+                            id -> awaitsResults(view.services().require(id), view))) {
+                held.add(task.id());
+                askAgain.accept(task.serviceId(), deadline);
+            }
+        }
+        return held;
+    }
+
+    private static boolean pinsVolume(Task task, View view) {
+        List<VolumeUse> uses = VolumeClaims.desired(task, view);
+        return !uses.isEmpty()
+                && uses.stream()
+                        .allMatch(use -> view.volumeNamed(use.name())
+                                .flatMap(Volume::owner)
+                                .isEmpty());
+    }
+
+    private static boolean awaitsResults(Service service, View view) {
+        NodeSuitability suitability = NodeSuitability.forService(service, view);
+        return HostRequirements.of(service, view).isPresent()
+                && view.nodes().all().stream()
+                        .anyMatch(node -> Filters.takesTasks(node)
+                                && suitability.pendingCheck(node).isPresent());
+    }
+}

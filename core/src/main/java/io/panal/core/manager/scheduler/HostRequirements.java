@@ -1,0 +1,139 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.manager.allocator.Attachments;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.HostRequirement;
+import io.panal.core.model.HostWishes;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TaskExtensions;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.TaskTemplate;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// What a service's tasks need on their hosts. Only nodes that meet its constraints are asked for it.
+///
+/// Nodes check nothing but what a stored service names, and only administrators may name any of it.
+///
+/// @param requirements the requirements, whose paths may contain placeholders
+/// @param templated the service, if a path contains placeholders
+public record HostRequirements(
+        List<HostRequirement> requirements,
+        List<Constraint> constraints,
+        Priority priority,
+        Optional<Service> templated) {
+    /// Limits the size of a node's orders. A longer path is not checked.
+    private static final int PATH_CHARACTERS_MAX = 1024;
+
+    /// The order in which services get room on a node's checklist.
+    public enum Priority {
+        WITH_STANDBY,
+        WITH_PINNED_VOLUME,
+        OTHER
+    }
+
+    /// Returns the requirements of a service; empty if it has none, or is global and so has no choice of nodes.
+    public static Optional<HostRequirements> of(Service service, View view) {
+        ServiceSpec spec = service.spec();
+        if (spec.mode() instanceof ServiceSpec.Mode.Global || spec.mode() instanceof ServiceSpec.Mode.GlobalJob) {
+            return Optional.empty();
+        }
+        List<HostRequirement> requirements = list(spec, view);
+        if (requirements.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean hasPlaceholders = spec.mounts().stream()
+                .flatMap(mount -> hostPath(mount).stream())
+                .anyMatch(path -> path.contains("{{"));
+        return Optional.of(new HostRequirements(
+                requirements,
+                Constraint.of(spec.taskTemplate()),
+                priorityOf(service),
+                hasPlaceholders ? Optional.of(service) : Optional.empty()));
+    }
+
+    private static List<HostRequirement> list(ServiceSpec spec, View view) {
+        List<HostRequirement> requirements = new ArrayList<>();
+        for (ContainerSpec.Mount mount : spec.mounts()) {
+            hostPath(mount)
+                    .ifPresent(path -> requirements.add(
+                            mount.isBind()
+                                    ? new HostRequirement.BindSource(path)
+                                    : new HostRequirement.VolumeDirectory(mount.source(), path)));
+        }
+        HostWishes host = spec.extensions().ofTask().map(TaskExtensions::host).orElse(HostWishes.NONE);
+        host.devices().forEach(device -> requirements.add(new HostRequirement.Device(device.pathOnHost())));
+        host.deviceRequests().forEach(request -> requirements.add(new HostRequirement.VendorDevices(request)));
+        for (TaskSpec.NetworkTarget target : spec.desiredNetworks()) {
+            Attachments.resolved(target.target(), view)
+                    .filter(Network::isOfNode)
+                    .flatMap(network -> network.spec().configFrom())
+                    .map(Network.Model::network)
+                    .filter(name -> !name.isEmpty())
+                    .ifPresent(name -> requirements.add(new HostRequirement.ConfigNetwork(name)));
+        }
+        return List.copyOf(requirements);
+    }
+
+    /// Returns the path that must exist on the host for a mount.
+    private static Optional<String> hostPath(ContainerSpec.Mount mount) {
+        if (!mount.isBind()) {
+            return VolumeUse.boundPath(VolumeUse.driverOptions(mount));
+        }
+        boolean isCreated = mount.bindOptions()
+                .filter(ContainerSpec.Mount.BindOptions::createMountpoint)
+                .isPresent();
+        return isCreated ? Optional.empty() : Optional.of(mount.source());
+    }
+
+    private static Priority priorityOf(Service service) {
+        return VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
+                .filter(use -> use.isPinned() || use.mayFollow())
+                .map(use -> VolumeSettings.of(use.labels()).standbyInterval().isPresent()
+                        ? Priority.WITH_STANDBY
+                        : Priority.WITH_PINNED_VOLUME)
+                .min(Comparator.naturalOrder())
+                .orElse(Priority.OTHER);
+    }
+
+    /// Returns whether nodes also report the requirements that they meet, because a wrong choice of a node lasts.
+    public boolean needsConfirmation() {
+        return priority != Priority.OTHER;
+    }
+
+    /// Returns what one node must have, without the paths that differ between the service's tasks.
+    public List<HostRequirement> on(Node node) {
+        return Constraint.allMatch(constraints, node)
+                ? requirements.stream()
+                        .flatMap(requirement -> expand(requirement, node).stream())
+                        .toList()
+                : List.of();
+    }
+
+    private Optional<HostRequirement> expand(HostRequirement requirement, Node node) {
+        return switch (requirement) {
+            case HostRequirement.BindSource(String path) -> expand(path, node).map(HostRequirement.BindSource::new);
+            case HostRequirement.VolumeDirectory(String volume, String path) ->
+                expand(path, node).map(expanded -> new HostRequirement.VolumeDirectory(volume, expanded));
+            case HostRequirement.Device _, HostRequirement.VendorDevices _, HostRequirement.ConfigNetwork _ ->
+                Optional.of(requirement);
+        };
+    }
+
+    private Optional<String> expand(String path, Node node) {
+        Optional<String> expanded = templated.isEmpty()
+                ? Optional.of(path)
+                : templated.flatMap(
+                        service -> TaskTemplate.ofSlotOn(service, service.spec().replicas() <= 1 ? 1 : 0, node)
+                                .expand(path));
+        return expanded.filter(text -> text.length() <= PATH_CHARACTERS_MAX);
+    }
+}

@@ -1,0 +1,43 @@
+package io.panal.node.work;
+
+import io.panal.containers.devices.CdiDevices;
+import io.panal.containers.devices.CdiRequest;
+import io.panal.containers.plan.IsolationPlan;
+import io.panal.containers.specification.HostFeatures;
+import io.panal.core.model.HostRequirement;
+import io.panal.node.host.ContainerServices;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/// Checks one requirement on this host, with the code that would reject a task. It may block without limit.
+record HostRequirementProbe(ContainerServices host) {
+    boolean isMet(HostRequirement requirement) {
+        try {
+            switch (requirement) {
+                case HostRequirement.BindSource(String path) -> host.volumes().requireSource(path);
+                case HostRequirement.VolumeDirectory(String _, String path) ->
+                    host.volumes().requireSource(path);
+                case HostRequirement.Device(String path) -> {
+                    return !HostFeatures.devices(new IsolationPlan.Device(path, path, "r"))
+                            .isEmpty();
+                }
+                case HostRequirement.VendorDevices(var request) ->
+                    new CdiDevices(host.containers().defaults().deviceDirectories())
+                            .require(new CdiRequest(
+                                    request.driver(),
+                                    request.count(),
+                                    request.deviceIds(),
+                                    request.capabilities(),
+                                    request.options()));
+                case HostRequirement.ConfigNetwork(String name) -> {
+                    return host.networks().local().list().stream()
+                            .anyMatch(network ->
+                                    network.isConfigOnly() && network.name().equals(name));
+                }
+            }
+            return true;
+        } catch (IOException | UncheckedIOException | IllegalArgumentException _) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.panal.node.work;
+
+import io.panal.core.agent.HostChecklist;
+import io.panal.core.model.HostCheckResults;
+import io.panal.core.model.HostRequirement;
+import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.time.Deadline;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+
+/// Checks the leader's [HostChecklist] when it changes, and again at intervals, because a path can come and go.
+///
+/// A probe runs on a platform thread. A hung file system keeps one thread for each path, and blocks no other check.
+public final class HostRequirementWatch implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(HostRequirementWatch.class.getName());
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    /// A round waits so long for a new probe before it starts the next one.
+    private static final Duration PROBE_WAIT = Duration.ofMillis(100);
+    /// A path that is silent for so long counts as missing. A task waits as long for it.
+    static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
+
+    private final Predicate<HostRequirement> check;
+    private final Duration silenceTimeout;
+    private final ExecutorService threads = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("host-probe").daemon().factory());
+    private final Semaphore wakeUps = new Semaphore(0);
+    private final Map<HostRequirement, Probe> running = new HashMap<>();
+    private final Map<HostRequirement, Boolean> isMet = new HashMap<>();
+    private volatile HostChecklist checklist = HostChecklist.NONE;
+    private volatile HostCheckResults results = HostCheckResults.NONE;
+    private volatile Optional<Thread> thread = Optional.empty();
+
+    private record Probe(Future<Boolean> result, Deadline deadline) {}
+
+    HostRequirementWatch(Predicate<HostRequirement> check, Duration silenceTimeout) {
+        this.check = check;
+        this.silenceTimeout = silenceTimeout;
+    }
+
+    /// @param onChange runs after the results have changed
+    public void start(Runnable onChange) {
+        thread = Optional.of(LastingThreads.virtual("host-requirements").start(() -> run(onChange)));
+    }
+
+    /// Takes the checklist of new orders. Does not block.
+    public void onOrders(HostChecklist next) {
+        if (!next.equals(checklist)) {
+            checklist = next;
+            wakeUps.release();
+        }
+    }
+
+    public HostCheckResults results() {
+        return results;
+    }
+
+    private void run(Runnable onChange) {
+        try {
+            while (true) {
+                boolean expectsResult = running.values().stream()
+                        .anyMatch(probe -> !probe.deadline().isOver());
+                boolean _ = wakeUps.tryAcquire(
+                        (expectsResult ? POLL_INTERVAL : CHECK_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
+                int _ = wakeUps.drainPermits();
+                HostCheckResults next = checkAll(checklist);
+                if (!next.equals(results)) {
+                    results = next;
+                    onChange.run();
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /// Runs one round of checks. A slow probe keeps its previous result until its deadline.
+    HostCheckResults checkAll(HostChecklist current) throws InterruptedException {
+        Set<HostRequirement> requirements = new LinkedHashSet<>(current.all());
+        isMet.keySet().retainAll(requirements);
+        running.entrySet()
+                .removeIf(entry -> !requirements.contains(entry.getKey())
+                        && entry.getValue().result().isDone());
+        for (HostRequirement requirement : requirements) {
+            probe(requirement);
+        }
+        return current.report(isMet);
+    }
+
+    private void probe(HostRequirement requirement) throws InterruptedException {
+        Duration wait = running.containsKey(requirement) ? Duration.ZERO : PROBE_WAIT;
+        Probe probe = running.computeIfAbsent(
+                requirement,
+                _ -> new Probe(threads.submit(() -> check.test(requirement)), Deadline.after(silenceTimeout)));
+        try {
+            isMet.put(requirement, probe.result().get(wait.toMillis(), TimeUnit.MILLISECONDS));
+            running.remove(requirement);
+        } catch (TimeoutException _) {
+            if (probe.deadline().isOver()) {
+                isMet.put(requirement, false);
+            }
+        } catch (ExecutionException bug) {
+            // A task would fail in the same code. The daemon goes on, because a file of the host may be the cause.
+            LOG.log(System.Logger.Level.WARNING, "could not check the host requirement=" + requirement, bug);
+            isMet.put(requirement, false);
+            running.remove(requirement);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.ifPresentOrElse(Thread::interrupt, threads::shutdown);
+    }
+}
