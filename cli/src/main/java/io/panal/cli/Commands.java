@@ -14,6 +14,7 @@ import io.panal.cli.service.ServiceCommands;
 import io.panal.cli.stack.MigrationCommands;
 import io.panal.cli.stack.StackCommands;
 import io.panal.cli.swarm.SwarmCommands;
+import io.panal.cli.system.EventsCommand;
 import io.panal.cli.system.InfoCommand;
 import io.panal.cli.system.ShellCompletion;
 import io.panal.cli.system.VersionCommand;
@@ -31,7 +32,17 @@ final class Commands implements Subcommand.Lookup {
             List.of(
                     "address", "alert", "config", "node", "route", "secret", "service", "stack", "swarm", "user",
                     "volume"),
-            List.of("audit", "completion", "doctor", "import", "info", "network", "registry", "version", "whoami"));
+            List.of(
+                    "audit",
+                    "completion",
+                    "doctor",
+                    "events",
+                    "import",
+                    "info",
+                    "network",
+                    "registry",
+                    "version",
+                    "whoami"));
 
     private final List<Subcommand> outside;
     private @Nullable CommandLine commandLine;
@@ -66,6 +77,7 @@ final class Commands implements Subcommand.Lookup {
             case "config" -> SecretCommands.configs();
             case "registry" -> RegistryCommand.command();
             case "doctor" -> DoctorCommand.command();
+            case "events" -> EventsCommand.command();
             case "import" -> MigrationCommands.importing();
             case "info" -> InfoCommand.command();
             case "version" -> VersionCommand.command();

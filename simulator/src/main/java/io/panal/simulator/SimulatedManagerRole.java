@@ -185,7 +185,10 @@ final class SimulatedManagerRole {
                 Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.order(assignments));
             case ManagerEffect.Grant(String session, var leases) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.down(new Downward.OfLeases(leases)));
-            case ManagerEffect.Measured _, ManagerEffect.Counted _, ManagerEffect.SetAside _ -> {}
+            case ManagerEffect.Measured _,
+                    ManagerEffect.Counted _,
+                    ManagerEffect.SetAside _,
+                    ManagerEffect.Decided _ -> {}
             case ManagerEffect.Survived(var fault) -> throw new IllegalStateException(fault.subject(), fault.cause());
             case ManagerEffect.EndSession(Id<Node> _, String session, String _) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(Link::close);

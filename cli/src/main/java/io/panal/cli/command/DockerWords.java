@@ -10,7 +10,7 @@ import java.util.Set;
 /// Source: `docker --help` of version 28.5.
 final class DockerWords {
     private static final Set<String> ALL = Set.of("""
-            attach build builder buildx commit compose container context cp create diff events exec export history
+            attach build builder buildx commit compose container context cp create diff exec export history
             image images import inspect kill load login logout logs manifest pause plugin port ps pull push rename
             restart rm rmi run save search start stats stop system tag top trust unpause update wait""".split("\\s"));
 

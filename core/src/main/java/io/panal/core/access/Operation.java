@@ -13,6 +13,7 @@ public enum Operation {
     SYSTEM_VERSION("GET /version", Right.VIEW, Subject.NONE, Place.HOST),
     SYSTEM_INFO("GET /info", Right.VIEW, Subject.NONE, Place.HOST),
     SYSTEM_EVENTS("GET /events", Right.VIEW, Subject.NONE, Place.HOST),
+    DECISION_LIST("GET /panal/events", Right.VIEW, Subject.NONE, Place.CLUSTER),
     SYSTEM_PROBLEMS("GET /panal/problems", Right.VIEW, Subject.NONE, Place.HOST),
     SYSTEM_USAGE("GET /panal/usage", Right.VIEW, Subject.NONE, Place.HOST),
     SYSTEM_WHOAMI("GET /panal/whoami", Right.VIEW, Subject.NONE, Place.HOST),

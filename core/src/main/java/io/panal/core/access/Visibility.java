@@ -1,5 +1,7 @@
 package io.panal.core.access;
 
+import io.panal.core.decision.DecisionEntry;
+import io.panal.core.decision.DecisionSummary;
 import io.panal.core.model.Config;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
@@ -86,6 +88,17 @@ public record Visibility(User user, User.Rights rights, View view) {
             case "service", "task", "network" -> rights.views(stack);
             default -> rights.deploys(stack);
         };
+    }
+
+    /// Returns what the user may see of a decision. All users see nodes and addresses; only a stack's deployers
+    /// see the errors of its tasks.
+    public Optional<DecisionEntry> restrict(DecisionEntry entry) {
+        String stack = entry.summary().subject().stack();
+        if (rights.deploys(stack)) {
+            return Optional.of(entry);
+        }
+        boolean isVisible = entry.summary().category() == DecisionSummary.Category.NODE || rights.views(stack);
+        return isVisible ? Optional.of(entry.withoutError()) : Optional.empty();
     }
 
     private boolean sees(String kind, String id) {

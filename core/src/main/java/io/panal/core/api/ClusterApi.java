@@ -148,6 +148,7 @@ public final class ClusterApi {
                         name, new VolumeRequest.TakeOver(freshName.get(), Bodies.version(ask.request(), "volume")));
             case VOLUME_FORGET ->
                 PinnedVolumeCalls.submit(name, new VolumeRequest.Forget(Bodies.version(ask.request(), "volume")));
+            case DECISION_LIST -> DecisionCalls.list(ask);
             case ADDRESS_LIST ->
                 new ApiResult.Listed(AddressStatus.all(view).stream().map(Codec.JSON::tree));
             case ROUTE_LIST ->

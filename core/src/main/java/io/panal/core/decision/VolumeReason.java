@@ -4,6 +4,7 @@ package io.panal.core.decision;
 public enum VolumeReason {
     USER("a user asked for it"),
     DRAIN("its node is drained"),
+    REBALANCE("its service is rebalanced"),
     NODE_DOWN("its node is down"),
     DISK_FAILED("the disk of its node takes no writes"),
     OWNER_RETURNED("the owner returned before a task had started on the standby");

@@ -1,6 +1,7 @@
 package io.panal.core.manager;
 
 import io.panal.core.SteadyTime;
+import io.panal.core.decision.DecisionEntry;
 import io.panal.core.manager.ManagerEvent.Asked;
 import io.panal.core.manager.ManagerEvent.Committed;
 import io.panal.core.manager.ManagerEvent.Led;
@@ -73,6 +74,7 @@ final class Leadership {
     private final Verdicts verdicts = new Verdicts();
     private final RouteTraffic traffic = new RouteTraffic();
     private final ErrorGate errorGate = new ErrorGate();
+    private final DecisionRecorder recorder = new DecisionRecorder();
     private Instant overdue = Instant.EPOCH;
     private boolean postponed;
     private int batchChanges;
@@ -172,6 +174,7 @@ final class Leadership {
         if (doubtful.isPresent()) {
             doubtful = Optional.empty();
             beginAnew();
+            recorder.retainRecorded(event.view().decisions());
             dispatcher.forgetOrders();
         } else {
             dispatcher.forgetTaken();
@@ -192,6 +195,7 @@ final class Leadership {
             }
         }
         view = event.view();
+        recorder.onCommitted(effects);
         reply(done.get().responses(), effects);
     }
 
@@ -338,11 +342,13 @@ final class Leadership {
                 quarantine,
                 errorGate);
         List<Waiting> responses = new ArrayList<>();
+        List<DecisionEntry> decisions;
         try {
             admit(turn, responses, effects);
             scaler.reconcile(turn).map(ManagerEffect.Measured::new).ifPresent(effects::add);
             overdue = TurnSteps.run(
                     turn, new TurnSteps.Memory(agenda, rollouts, dispatcher, volumes, members, verdicts), secrets);
+            decisions = recorder.record(turn);
         } catch (RuntimeException | StackOverflowError failure) {
             if (!recover(turn, responses, failure, effects)) {
                 throw failure;
@@ -350,11 +356,13 @@ final class Leadership {
             return;
         }
         postponed = turn.isPostponed();
-        if (turn.draft().isEmpty() && !dispatcher.leases().needsCommit()) {
+        if (turn.draft().isEmpty()
+                && decisions.isEmpty()
+                && !dispatcher.leases().needsCommit()) {
             dispatcher.forgetTaken();
             reply(responses, effects);
         } else {
-            propose(turn.draft().batch(), responses, effects);
+            propose(turn.draft().batch().withDecisions(decisions), responses, effects);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.panal.core.manager;
 
 import io.panal.core.agent.Assignments;
+import io.panal.core.decision.Decision;
 import io.panal.core.fence.LeaseGrant;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.scaler.LoadHistory;
@@ -50,6 +51,9 @@ public sealed interface ManagerEffect {
 
     /// Keep these for clients and for the list of problems, in place of the previous ones.
     record Counted(Map<RouteTraffic.Key, RouteHistory> routes) implements ManagerEffect {}
+
+    /// Log a decision whose batch is committed.
+    record Decided(Decision decision) implements ManagerEffect {}
 
     /// Log an exception after which the leader goes on.
     record Survived(Quarantine.Fault fault) implements ManagerEffect {}

@@ -3,6 +3,9 @@ package io.panal.core.store;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.codec.Codec;
 import io.panal.core.codec.Release;
+import io.panal.core.codec.Since;
+import io.panal.core.decision.DecisionEntry;
+import io.panal.core.decision.DecisionHistory;
 import io.panal.core.model.Stored;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,16 +24,19 @@ public final class Snapshot {
     /// @param needs the oldest release that can read the objects; empty if all can
     /// @param latest the last allocated address of each network, which the objects do not contain
     /// @param removed the ids of the last removed objects
+    /// @param decisions the history of decisions, which an older release skips
     private record Contents(
             int format,
             String needs,
             long version,
             Map<String, Long> latest,
             List<String> removed,
+            @Since("0.3.1") List<DecisionEntry> decisions,
             List<Entry> objects) {
         Contents {
             latest = latest == null ? new TreeMap<>() : new TreeMap<>(latest);
             removed = removed == null ? List.of() : List.copyOf(removed);
+            decisions = decisions == null ? List.of() : List.copyOf(decisions);
         }
     }
 
@@ -66,6 +72,7 @@ public final class Snapshot {
                 view.version(),
                 view.leases().latest(),
                 view.removed().ids(),
+                view.decisions().entries(),
                 objects);
     }
 
@@ -92,7 +99,11 @@ public final class Snapshot {
             }
         }
         Contents contents = readable(fields);
-        return view.restored(contents.version(), contents.latest(), Removed.of(contents.removed()));
+        return view.restored(
+                contents.version(),
+                contents.latest(),
+                Removed.of(contents.removed()),
+                DecisionHistory.EMPTY.with(contents.decisions()));
     }
 
     private static View objects(JsonParser from) {

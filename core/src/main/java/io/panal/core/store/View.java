@@ -1,5 +1,6 @@
 package io.panal.core.store;
 
+import io.panal.core.decision.DecisionHistory;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
@@ -39,18 +40,21 @@ import java.util.stream.Stream;
 
 /// The cluster's state at one version. Immutable; the next version shares the unchanged parts.
 public final class View {
-    public static final View EMPTY = new View(0, Indexes.emptyTables(), Tallies.NONE, Removed.NONE);
+    public static final View EMPTY =
+            new View(0, Indexes.emptyTables(), Tallies.NONE, Removed.NONE, DecisionHistory.EMPTY);
 
     private final long version;
     private final List<Table<?>> tables;
     private final Tallies tallies;
     private final Removed removed;
+    private final DecisionHistory decisions;
 
-    private View(long version, List<Table<?>> tables, Tallies tallies, Removed removed) {
+    private View(long version, List<Table<?>> tables, Tallies tallies, Removed removed, DecisionHistory decisions) {
         this.version = version;
         this.tables = tables;
         this.tallies = tallies;
         this.removed = removed;
+        this.decisions = decisions;
     }
 
     /// All [Derived] values, except the tables' indexes.
@@ -240,6 +244,11 @@ public final class View {
     /// How many tasks a service has, and in which slots.
     public Slots.Count countOf(Id<Service> service) {
         return tallies.slots().of(service);
+    }
+
+    /// Returns the leader's latest decisions. They do not count as changes of the version.
+    public DecisionHistory decisions() {
+        return decisions;
     }
 
     Removed removed() {
@@ -475,7 +484,10 @@ public final class View {
 
     /// Applies a batch. This never fails; each change increases the version by one.
     public View after(Batch batch) {
-        return after(batch.changes(), batch.at());
+        View next = after(batch.changes(), batch.at());
+        return batch.decisions().isEmpty()
+                ? next
+                : new View(next.version, next.tables, next.tallies, next.removed, decisions.with(batch.decisions()));
     }
 
     View after(List<Change> changes, Instant at) {
@@ -517,7 +529,7 @@ public final class View {
                 break;
             }
         }
-        return new View(version + ids.size(), tablesAfter(kind, moves), tallies.after(moves), gone);
+        return new View(version + ids.size(), tablesAfter(kind, moves), tallies.after(moves), gone, decisions);
     }
 
     private <T extends Stored<T>> List<Table<?>> tablesAfter(Kind<T> kind, List<Move<T>> moves) {
@@ -559,12 +571,13 @@ public final class View {
     /// Completes a view to which [#kept] has added a snapshot's objects.
     ///
     /// @param latest see [Leases#latest()]
-    View restored(long version, Map<String, Long> latest, Removed removed) {
+    View restored(long version, Map<String, Long> latest, Removed removed, DecisionHistory decisions) {
         return new View(
                 version,
                 tables,
                 new Tallies(tallies.leases().remembering(latest), tallies.slots(), tallies.loads(), tallies.mounts()),
-                removed);
+                removed,
+                decisions);
     }
 
     /// Adds different objects of one kind from a snapshot. They keep their versions and times.
@@ -572,6 +585,6 @@ public final class View {
         List<Move<T>> moves = objects.stream()
                 .map(object -> move(Optional.empty(), kind.type().cast(object)))
                 .toList();
-        return new View(version, tablesAfter(kind, moves), tallies.after(moves), removed);
+        return new View(version, tablesAfter(kind, moves), tallies.after(moves), removed, decisions);
     }
 }

@@ -1,6 +1,7 @@
 package io.panal.core.manager;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.decision.DecisionTexts;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.turn.Quarantine;
@@ -259,6 +260,7 @@ final class FakeCluster {
             case ManagerEffect.Counted(var routes) -> traffic = routes;
             case ManagerEffect.EndSession _,
                     ManagerEffect.Grant _,
+                    ManagerEffect.Decided _,
                     ManagerEffect.Measured _,
                     ManagerEffect.OfMembers _ -> {}
         }
@@ -340,6 +342,14 @@ final class FakeCluster {
                 node.meta().version().index(),
                 new Node.NodeSpec(
                         node.spec().name(), node.spec().labels(), node.spec().role(), availability)));
+    }
+
+    /// Returns the lines that the leaders have logged for their decisions.
+    List<String> decisionLines() {
+        return effects.stream()
+                .filter(ManagerEffect.Decided.class::isInstance)
+                .map(effect -> DecisionTexts.formatLogLine(((ManagerEffect.Decided) effect).decision()))
+                .toList();
     }
 
     List<Task> live(Id<Service> id) {

@@ -110,6 +110,25 @@ class MovingAddressesTest {
     }
 
     @Test
+    void eachNewHolderIsRecordedOnceWhoeverReportsFirst() {
+        add(ADDRESS, "");
+        report(0, state(true));
+        report(0, state(true));
+        report(2, state(true));
+        report(0, state(false));
+        report(1, state(true));
+        report(0, state(true));
+        report(1, state(false));
+
+        assertThat(cluster.decisionLines())
+                .map(line -> line.replace("address moved address=192.0.2.10 ", ""))
+                .containsExactly(
+                        "to=host-node0 reason=it had no known holder",
+                        "from=host-node0 to=host-node1 reason=its holder gave it up",
+                        "from=host-node1 to=host-node0 reason=its holder no longer announced it");
+    }
+
+    @Test
     void onlyCandidatesGetTheHook() {
         add(ADDRESS, "https://a.test/{{.Node.ID}}");
         assertThat(orders(1).getFirst().hook().orElseThrow().url()).isEqualTo("https://a.test/node1");

@@ -147,6 +147,9 @@ class ScalingTest {
                 .doesNotContainNull()
                 .containsSubsequence(
                         "46 open requests, 20 for each task: 3", "no request for 1m0s: 0", "a request waits: 1");
+        assertThat(cluster.decisionLines())
+                .map(line -> line.replaceFirst("service scaled service=web from=\\d+ to=\\d+ reason=", ""))
+                .isEqualTo(reasons);
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.codec.Codec;
+import io.panal.core.decision.DecisionTexts;
 import io.panal.core.health.ClockSkew;
 import io.panal.core.health.Neighbours;
 import io.panal.core.health.Observation;
@@ -651,6 +652,10 @@ public final class ManagerRuntime implements AutoCloseable {
                                         fault.subject(),
                                         fault.cause(),
                                         List.of(fault.cause().getStackTrace())));
+            case ManagerEffect.Decided(var decision) ->
+                LOG.log(
+                        DecisionTexts.summarize(decision).isWarning() ? WARNING : INFO,
+                        () -> DecisionTexts.formatLogLine(decision));
             case ManagerEffect.SetAside(var services) -> quarantined = services;
             case ManagerEffect.Measured(var services) -> loads = services;
             case ManagerEffect.Counted(var routes) -> traffic = routes;

@@ -2,6 +2,7 @@ package io.panal.core.manager.control;
 
 import io.panal.core.access.Stacks;
 import io.panal.core.codec.Codec;
+import io.panal.core.decision.Decision;
 import io.panal.core.manager.orchestrator.HistoryWriter;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Config;
@@ -63,6 +64,7 @@ final class ReleaseRestore {
                     : new Response.Refused(reason);
         }
         restore.trial.draft().changes().forEach(turn.draft()::add);
+        turn.decide(new Decision.StackRollback(command.stack(), command.release()));
         new HistoryWriter(command.stack(), turn).begin(command.deployment(), command.release(), restore.history.view());
         return new Response.Done(command.stack(), 0, restore.warnings);
     }

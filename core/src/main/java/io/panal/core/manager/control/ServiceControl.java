@@ -1,6 +1,7 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.access.ServiceBindings;
+import io.panal.core.decision.Decision;
 import io.panal.core.fence.FenceWarnings;
 import io.panal.core.manager.allocator.PublishedPorts;
 import io.panal.core.manager.orchestrator.Rebalancer;
@@ -193,6 +194,7 @@ final class ServiceControl {
         List<String> warnings = new ArrayList<>(VolumeChecks.warnings(reverted, turn.view()));
         GuardChanges.warning(reverted.spec(), turn.view()).ifPresent(warnings::add);
         turn.put(reverted);
+        turn.decide(new Decision.Rollback(reverted, Decision.USER_REQUEST, "", Decision.Initiator.USER));
         return new Response.Done(service.id().value(), 0, warnings);
     }
 

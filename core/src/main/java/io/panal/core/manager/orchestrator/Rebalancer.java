@@ -1,5 +1,6 @@
 package io.panal.core.manager.orchestrator;
 
+import io.panal.core.decision.Decision;
 import io.panal.core.manager.scheduler.Balance;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.Scheduler;
@@ -141,6 +142,7 @@ public final class Rebalancer {
         Plan.Builder plan = turn.plan();
         if (DisruptionBudget.of(service, turn).isComplete() && plan.hasRoom()) {
             plan.put(service.rebalancing(Rebalance.started(moves, turn.now())));
+            turn.decide(new Decision.RebalanceStart(service, moves.size(), Decision.Initiator.LEADER));
         }
         plan.askAt(DisruptionBudget.retryAt(turn));
         return plan.plan();
@@ -195,11 +197,11 @@ public final class Rebalancer {
 
     /// Begins the moves of [#propose].
     public static void begin(List<Id<Service>> named, Turn turn) {
-        propose(named, turn.view())
-                .moves()
-                .byService()
-                .forEach((id, moves) ->
-                        turn.put(turn.view().services().require(id).rebalancing(Rebalance.started(moves, turn.now()))));
+        propose(named, turn.view()).moves().byService().forEach((id, moves) -> {
+            Service service = turn.view().services().require(id);
+            turn.put(service.rebalancing(Rebalance.started(moves, turn.now())));
+            turn.decide(new Decision.RebalanceStart(service, moves.size(), Decision.Initiator.USER));
+        });
     }
 
     /// @param slots all slots of the service

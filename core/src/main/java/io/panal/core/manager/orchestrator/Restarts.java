@@ -1,9 +1,12 @@
 package io.panal.core.manager.orchestrator;
 
+import io.panal.core.decision.Decision;
+import io.panal.core.decision.ReplacementReason;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
+import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
@@ -127,6 +130,39 @@ final class Restarts {
                 : Tasks.inSlot(turn, service, slot.key(), TaskState.READY);
         plan.put(replacement.startingAfter(start).restartedAt(history(service, lost), crashes));
         plan.askAt(start);
+        turn.decide(explainReplacement(service, lost));
+    }
+
+    private Decision explainReplacement(Service service, Task lost) {
+        Optional<Node> node = lost.nodeId().flatMap(view.nodes()::find);
+        ReplacementReason reason = findReason(lost, node);
+        return reason.isExit()
+                ? new Decision.Replacement(service, 1, reason, "", lost.status().err())
+                : new Decision.Replacement(
+                        service, 1, reason, node.map(Node::hostname).orElse(""), "");
+    }
+
+    private ReplacementReason findReason(Task lost, Optional<Node> node) {
+        if (hasFailed(lost)) {
+            return switch (lost.status().state()) {
+                case COMPLETE -> ReplacementReason.COMPLETED;
+                case REJECTED -> ReplacementReason.REJECTED;
+                case TaskState _ -> ReplacementReason.FAILED;
+            };
+        }
+        if (node.isEmpty()) {
+            return ReplacementReason.NODE_REMOVED;
+        }
+        if (node.get().isDown()) {
+            return ReplacementReason.NODE_DOWN;
+        }
+        if (node.get().spec().availability() == Node.Availability.DRAIN) {
+            return ReplacementReason.DRAIN;
+        }
+        if (lost.isEnded()) {
+            return ReplacementReason.STOPPED;
+        }
+        return placement.mustFollow(lost) ? ReplacementReason.VOLUME : ReplacementReason.UNSUITABLE_NODE;
     }
 
     private static boolean mayNeedQuorum(Service service) {

@@ -1,5 +1,6 @@
 package io.panal.core.manager.orchestrator;
 
+import io.panal.core.decision.Decision;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.Succession;
 import io.panal.core.manager.turn.Plan;
@@ -268,7 +269,11 @@ final class Updater {
         Optional<String> reason = failed.map(task -> "failure or early termination of task " + named(task))
                 .or(() -> turn.errorGate().failure(service));
         if (reason.isPresent() && configuration.failureAction() != ServiceSpec.FailureAction.CONTINUE) {
-            giveUp(configuration.failureAction(), status, reason.get());
+            // The reason already quotes the error of a failed pull.
+            String error = failed.filter(task -> !task.status().isFailedPull())
+                    .map(task -> task.status().err())
+                    .orElse("");
+            giveUp(configuration.failureAction(), status, reason.get(), error);
             return;
         }
         proceed(configuration, status, tried, left);
@@ -510,7 +515,7 @@ final class Updater {
                 .isEmpty();
     }
 
-    private void giveUp(ServiceSpec.FailureAction action, UpdateStatus status, String reason) {
+    private void giveUp(ServiceSpec.FailureAction action, UpdateStatus status, String reason, String error) {
         boolean back = status.state() == UpdateState.ROLLBACK_STARTED;
         if (action == ServiceSpec.FailureAction.ROLLBACK
                 && !back
@@ -526,6 +531,7 @@ final class Updater {
                             Optional.of(turn.now()),
                             Optional.empty(),
                             "update rolled back due to " + reason)));
+            turn.decide(new Decision.Rollback(service, reason, error, Decision.Initiator.LEADER));
             plan.askAt(turn.now());
             return;
         }
@@ -534,6 +540,7 @@ final class Updater {
                 status.startedAt(),
                 Optional.empty(),
                 "%s paused due to %s".formatted(back ? "rollback" : "update", reason))));
+        turn.decide(new Decision.UpdatePause(service, back, reason, error));
     }
 
     private static String named(Task failed) {

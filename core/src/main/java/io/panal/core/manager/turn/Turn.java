@@ -13,7 +13,6 @@ import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import io.panal.core.traffic.ErrorGate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +24,7 @@ public final class Turn {
     private final Moment moment;
     private final Names names;
     private final Limits limits;
-    private final List<Decision> decisions = new ArrayList<>();
+    private final TurnDecisions decisions = new TurnDecisions();
     private int weight;
     private boolean postponed;
     private Collection<Id<Revision>> retried = List.of();
@@ -159,9 +158,9 @@ public final class Turn {
         decisions.add(decision);
     }
 
-    /// Returns the decisions that the steps have noted, in their order.
+    /// Returns the decisions that the steps have noted, with one replacement for each service and reason.
     public List<Decision> decisions() {
-        return List.copyOf(decisions);
+        return decisions.toList();
     }
 
     public void apply(Plan plan) {

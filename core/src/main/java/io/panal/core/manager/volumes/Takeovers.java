@@ -1,5 +1,7 @@
 package io.panal.core.manager.volumes;
 
+import io.panal.core.decision.Decision;
+import io.panal.core.decision.VolumeReason;
 import io.panal.core.fence.Fences;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.turn.Turn;
@@ -160,5 +162,10 @@ public final class Takeovers {
     public static void commit(StandbyGroup group, String request, Turn turn) {
         Node target = turn.view().nodes().require(group.standby().orElseThrow().node());
         group.volumes().forEach(volume -> turn.put(volume.takenOver(target, request, turn.now())));
+        Duration loss = Duration.between(group.copy().orElseThrow().at(), turn.now());
+        Decision.Initiator by = request.isEmpty() ? Decision.Initiator.LEADER : Decision.Initiator.USER;
+        group.volumes()
+                .forEach(volume -> turn.decide(new Decision.Failover(
+                        volume, volume.home().hostname(), target.hostname(), VolumeReason.NODE_DOWN, loss, by)));
     }
 }

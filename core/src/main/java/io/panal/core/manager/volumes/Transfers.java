@@ -264,6 +264,7 @@ public final class Transfers {
         for (Volume volume : volumes) {
             turn.put(volume.handedOver(
                     view.nodes().require(volume.transfer().orElseThrow().target()), turn.now()));
+            MoveDecisions.explain(volume, view).ifPresent(turn::decide);
         }
     }
 

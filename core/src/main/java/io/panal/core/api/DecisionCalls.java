@@ -1,0 +1,103 @@
+package io.panal.core.api;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.decision.DecisionEntry;
+import io.panal.core.decision.DecisionHistory;
+import io.panal.core.decision.DecisionSummary;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Responds to `GET /panal/events` with the decisions that the caller may see, oldest first.
+final class DecisionCalls {
+    /// Has the fields of one event in the response; docs/reference/events.md describes them.
+    record EventJson(
+            Instant time,
+            Instant firstTime,
+            long count,
+            String level,
+            DecisionSummary.Subject object,
+            String action,
+            Map<String, String> details,
+            String reason,
+            String error) {}
+
+    private DecisionCalls() {}
+
+    static ApiResult list(Ask ask) {
+        Instant since = parseTime(ask.query(), "since").orElse(Instant.MIN);
+        Instant until = parseTime(ask.query(), "until").orElse(Instant.MAX);
+        if (since.isAfter(until)) {
+            throw new ApiRefusal(400, "`since` (%s) cannot be after `until` (%s)".formatted(since, until));
+        }
+        int limit = parseLimit(ask.query());
+        Map<DecisionSummary.Category, Integer> counts = new EnumMap<>(DecisionSummary.Category.class);
+        List<EventJson> newestFirst = new ArrayList<>();
+        for (DecisionEntry entry : selectVisible(ask).reversed()) {
+            boolean isInPeriod =
+                    !entry.lastAt().isBefore(since) && !entry.firstAt().isAfter(until);
+            if (isInPeriod && counts.merge(entry.summary().category(), 1, Integer::sum) <= limit) {
+                newestFirst.add(toJson(entry));
+            }
+        }
+        return new ApiResult.Listed(newestFirst.reversed().stream().map(Codec.JSON::tree));
+    }
+
+    /// Selects the entries of the requested stack, or of all. A hidden stack is refused like an unknown one.
+    private static List<DecisionEntry> selectVisible(Ask ask) {
+        String stack = ask.query().text("stack");
+        List<DecisionEntry> entries = ask.view().decisions().entries().stream()
+                .filter(entry ->
+                        stack.isEmpty() || entry.summary().subject().stack().equals(stack))
+                .flatMap(
+                        entry -> ask.visibility().map(user -> user.restrict(entry)).orElse(Optional.of(entry)).stream())
+                .toList();
+        if (!stack.isEmpty()
+                && entries.isEmpty()
+                && ask.view().servicesOfStack(stack).stream().noneMatch(ask::sees)) {
+            throw new ApiRefusal(
+                    404, "stack %s has no services and no events: `panal stack ls` lists the stacks".formatted(stack));
+        }
+        return entries;
+    }
+
+    private static EventJson toJson(DecisionEntry entry) {
+        DecisionSummary summary = entry.summary();
+        return new EventJson(
+                entry.lastAt(),
+                entry.firstAt(),
+                entry.count(),
+                summary.isWarning() ? "warning" : "info",
+                summary.subject(),
+                summary.action(),
+                summary.details(),
+                summary.reason(),
+                entry.error());
+    }
+
+    private static Optional<Instant> parseTime(Query query, String parameter) {
+        String text = query.text(parameter);
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!text.matches("-?[0-9]{1,12}(\\.[0-9]{1,9})?")) {
+            throw new ApiRefusal(400, "invalid `%s` \"%s\": seconds since 1970 expected".formatted(parameter, text));
+        }
+        var seconds = new BigDecimal(text);
+        return Optional.of(Instant.ofEpochSecond(
+                seconds.longValue(),
+                seconds.remainder(BigDecimal.ONE).movePointRight(9).longValue()));
+    }
+
+    private static int parseLimit(Query query) {
+        String text = query.text("limit");
+        if (!text.matches("[0-9]{0,9}")) {
+            throw new ApiRefusal(400, "invalid `limit` \"%s\": a number expected".formatted(text));
+        }
+        return text.isEmpty() ? DecisionHistory.CATEGORY_ENTRIES_MAX : Integer.parseInt(text);
+    }
+}

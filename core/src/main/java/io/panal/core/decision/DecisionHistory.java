@@ -1,0 +1,128 @@
+package io.panal.core.decision;
+
+import io.panal.core.decision.DecisionSummary.Category;
+import io.panal.core.decision.DecisionSummary.Subject;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.pcollections.TreePMap;
+
+/// The history holds the leader's latest decisions, as an immutable part of the replicated state.
+///
+/// Nothing but the history itself may depend on it: a manager lacks what was decided while it ran a release
+/// before 0.3.1.
+public final class DecisionHistory {
+    /// Limits the entries of each category.
+    public static final int CATEGORY_ENTRIES_MAX = 1_000;
+
+    /// In a full category, an owner with more entries loses its oldest one before any other owner does.
+    private static final int OWNER_SHARE = 100;
+
+    public static final DecisionHistory EMPTY = new DecisionHistory(TreePMap.empty(), 0);
+
+    /// Has each category's entries by owner (a stack, a node or an address), oldest first.
+    private final TreePMap<Category, TreePMap<String, List<Numbered>>> categories;
+
+    private final long additions;
+
+    /// The number orders the entries, because the clocks of two leaders may differ.
+    private record Numbered(long number, DecisionEntry entry) {}
+
+    private DecisionHistory(TreePMap<Category, TreePMap<String, List<Numbered>>> categories, long additions) {
+        this.categories = categories;
+        this.additions = additions;
+    }
+
+    /// Returns all entries in the order of their last decisions.
+    public List<DecisionEntry> entries() {
+        return categories.keySet().stream()
+                .flatMap(this::stream)
+                .sorted(Comparator.comparingLong(Numbered::number))
+                .map(Numbered::entry)
+                .toList();
+    }
+
+    public long count(Category category, Predicate<DecisionEntry> condition) {
+        return stream(category).map(Numbered::entry).filter(condition).count();
+    }
+
+    /// Finds the latest entry with this summary.
+    public Optional<DecisionEntry> findLatest(DecisionSummary summary) {
+        return findLatest(summary.category(), summary.subject(), summary::equals)
+                .map(Numbered::entry);
+    }
+
+    /// Finds the latest entry of a category about a subject.
+    public Optional<DecisionEntry> findLatest(Category category, Subject subject) {
+        return findLatest(category, subject, _ -> true).map(Numbered::entry);
+    }
+
+    /// Returns true if a category has an entry about a subject that is newer than each entry with this summary.
+    public boolean hasLater(Category category, Subject subject, DecisionSummary summary) {
+        long number = findLatest(summary.category(), summary.subject(), summary::equals)
+                .map(Numbered::number)
+                .orElse(-1L);
+        return findLatest(category, subject, _ -> true)
+                .filter(later -> later.number() > number)
+                .isPresent();
+    }
+
+    private Optional<Numbered> findLatest(Category category, Subject subject, Predicate<DecisionSummary> condition) {
+        return ownersIn(category).getOrDefault(ownerOf(category, subject), List.of()).reversed().stream()
+                .filter(stored -> stored.entry().summary().subject().equals(subject))
+                .filter(stored -> condition.test(stored.entry().summary()))
+                .findFirst();
+    }
+
+    /// Adds entries. Each replaces an earlier state of its series.
+    public DecisionHistory with(List<DecisionEntry> entries) {
+        DecisionHistory next = this;
+        for (DecisionEntry entry : entries) {
+            next = next.withEntry(entry);
+        }
+        return next;
+    }
+
+    private DecisionHistory withEntry(DecisionEntry entry) {
+        Category category = entry.summary().category();
+        String owner = ownerOf(category, entry.summary().subject());
+        List<Numbered> entries = new ArrayList<>(ownersIn(category).getOrDefault(owner, List.of()));
+        boolean continuesSeries = entries.removeIf(stored -> stored.entry().isSameSeries(entry));
+        entries.add(new Numbered(additions, entry));
+        var owners = ownersIn(category).plus(owner, entries);
+        return new DecisionHistory(categories.plus(category, continuesSeries ? owners : trim(owners)), additions + 1);
+    }
+
+    /// Removes one entry from a category that exceeds its limit.
+    private static TreePMap<String, List<Numbered>> trim(TreePMap<String, List<Numbered>> owners) {
+        if (owners.values().stream().mapToInt(List::size).sum() <= CATEGORY_ENTRIES_MAX) {
+            return owners;
+        }
+        Comparator<List<Numbered>> byExcess =
+                Comparator.comparingInt(entries -> Math.max(0, entries.size() - OWNER_SHARE));
+        var loser = Collections.min(
+                owners.entrySet(),
+                Map.Entry.comparingByValue(byExcess.reversed()
+                        .thenComparingLong(entries -> entries.getFirst().number())));
+        List<Numbered> rest =
+                List.copyOf(loser.getValue().subList(1, loser.getValue().size()));
+        return rest.isEmpty() ? owners.minus(loser.getKey()) : owners.plus(loser.getKey(), rest);
+    }
+
+    private Stream<Numbered> stream(Category category) {
+        return ownersIn(category).values().stream().flatMap(List::stream);
+    }
+
+    private TreePMap<String, List<Numbered>> ownersIn(Category category) {
+        return categories.getOrDefault(category, TreePMap.empty());
+    }
+
+    private static String ownerOf(Category category, Subject subject) {
+        return category == Category.NODE ? subject.name() : subject.stack();
+    }
+}

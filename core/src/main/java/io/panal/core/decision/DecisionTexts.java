@@ -1,0 +1,154 @@
+package io.panal.core.decision;
+
+import io.panal.core.decision.DecisionSummary.Category;
+import io.panal.core.decision.DecisionSummary.Subject;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Service;
+import io.panal.core.model.Volume;
+import io.panal.core.text.Durations;
+import io.panal.core.text.Printable;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/// Puts decisions into words, for the history and for the daemon's log.
+public final class DecisionTexts {
+    private DecisionTexts() {}
+
+    /// Formats the line for the daemon's log. It omits a task's error, which may quote a command with a password.
+    public static String formatLogLine(Decision decision) {
+        DecisionSummary summary = summarize(decision);
+        String details = summary.details().isEmpty() ? "" : " " + summary.formatDetails();
+        String tasks = decision instanceof Decision.Replacement replacement ? " tasks=" + replacement.tasks() : "";
+        return "%1$s %2$s %1$s=%3$s%4$s%5$s reason=%6$s"
+                .formatted(
+                        summary.subject().type(),
+                        summary.action(),
+                        summary.subject().name(),
+                        details,
+                        tasks,
+                        summary.reason());
+    }
+
+    public static DecisionSummary summarize(Decision decision) {
+        return switch (decision) {
+            case Decision.NodeDown(String node, String reason) ->
+                new Builder(Category.NODE, Subject.ofNode(node), "down").warn(reason);
+            case Decision.NodeBack(String node) ->
+                new Builder(Category.NODE, Subject.ofNode(node), "back").inform("it has connected again");
+            case Decision.AddressMove(String address, String from, String to, AddressReason reason) ->
+                new Builder(Category.NODE, Subject.ofAddress(address), "moved")
+                        .between(from, to)
+                        .inform(reason.sentence());
+            case Decision.Replacement replacement ->
+                new Builder(Category.ROUTINE, subjectOf(replacement.service()), "tasks replaced")
+                        .with("node", replacement.node())
+                        .inform(replacement.reason().sentence());
+            case Decision.Scale(Service service, long from, long to, String reason) ->
+                new Builder(Category.ROUTINE, subjectOf(service), "scaled")
+                        .between(from, to)
+                        .inform(reason);
+            case Decision.Rollback(Service service, String reason, String _, Decision.Initiator by) ->
+                new Builder(Category.CHANGE, subjectOf(service), "rolled back")
+                        .by(by)
+                        .build(reason, by == Decision.Initiator.LEADER);
+            case Decision.StackRollback(String stack, int release) ->
+                new Builder(Category.CHANGE, new Subject("stack", stack, stack), "rolled back")
+                        .with("release", release)
+                        .inform(Decision.USER_REQUEST);
+            case Decision.UpdatePause(Service service, boolean isRollback, String reason, String _) ->
+                new Builder(Category.CHANGE, subjectOf(service), isRollback ? "rollback paused" : "update paused")
+                        .warn(reason);
+            case Decision.RebalanceStart(Service service, int tasks, Decision.Initiator by) ->
+                new Builder(Category.CHANGE, subjectOf(service), "rebalancing")
+                        .with("tasks", tasks)
+                        .inform(by == Decision.Initiator.USER ? Decision.USER_REQUEST : "its members share a node");
+            case Decision.Move move ->
+                new Builder(Category.CHANGE, subjectOf(move.volume()), "moved")
+                        .between(move.from(), move.to())
+                        .inform(move.reason().sentence());
+            case Decision.Failover failover ->
+                new Builder(Category.FAILOVER, subjectOf(failover.volume()), "failed over")
+                        .between(failover.from(), failover.to())
+                        .by(failover.by())
+                        .with("loss", formatLoss(failover.loss()))
+                        .warn(failover.reason().sentence());
+            case Decision.FailoverUndone undone ->
+                new Builder(Category.FAILOVER, subjectOf(undone.volume()), "failover undone")
+                        .between(undone.from(), undone.to())
+                        .inform(undone.reason().sentence());
+            case Decision.FailoverPostponed(Volume volume, String node, String reason) ->
+                new Builder(Category.POSTPONEMENT, subjectOf(volume), "failover postponed")
+                        .with("node", node)
+                        .warn(reason);
+        };
+    }
+
+    /// Returns the error of the task that has caused a decision, or an empty text.
+    static String findError(Decision decision) {
+        return switch (decision) {
+            case Decision.Replacement replacement -> replacement.error();
+            case Decision.Rollback rollback -> rollback.error();
+            case Decision.UpdatePause pause -> pause.error();
+            case Decision _ -> "";
+        };
+    }
+
+    /// Rounds up to seconds, so that a small loss does not read as none.
+    private static String formatLoss(Duration loss) {
+        Duration rounded = loss.plusSeconds(1).minusNanos(1).truncatedTo(ChronoUnit.SECONDS);
+        return loss.isPositive() ? Durations.format(rounded.toNanos()) : "none";
+    }
+
+    private static Subject subjectOf(Service service) {
+        return new Subject(
+                "service", service.spec().name(), service.spec().labels().getOrDefault(Deployment.STACK, ""));
+    }
+
+    private static Subject subjectOf(Volume volume) {
+        return new Subject("volume", volume.name(), volume.labels().getOrDefault(Deployment.STACK, ""));
+    }
+
+    /// Collects the details of a summary, and omits empty ones.
+    private static final class Builder {
+        private final Category category;
+        private final Subject subject;
+        private final String action;
+        private final Map<String, String> details = new LinkedHashMap<>();
+
+        Builder(Category category, Subject subject, String action) {
+            this.category = category;
+            this.subject = subject;
+            this.action = action;
+        }
+
+        Builder with(String key, Object detail) {
+            if (!detail.toString().isEmpty()) {
+                details.put(key, Printable.line(detail.toString(), DecisionSummary.CHARACTERS_MAX));
+            }
+            return this;
+        }
+
+        Builder between(Object from, Object to) {
+            return with("from", from).with("to", to);
+        }
+
+        Builder by(Decision.Initiator initiator) {
+            return with("by", initiator.name().toLowerCase(Locale.ROOT));
+        }
+
+        DecisionSummary inform(String reason) {
+            return build(reason, false);
+        }
+
+        DecisionSummary warn(String reason) {
+            return build(reason, true);
+        }
+
+        DecisionSummary build(String reason, boolean isWarning) {
+            return new DecisionSummary(category, subject, action, details, reason, isWarning);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.panal.core.decision;
+
+/// Says why tasks were replaced. Only the sentence is stored, so a release may add constants.
+public enum ReplacementReason {
+    FAILED("they failed"),
+    REJECTED("their node could not start them"),
+    COMPLETED("they exited with status 0"),
+    STOPPED("their node stopped them"),
+    NODE_DOWN("their node is down"),
+    NODE_REMOVED("their node was removed"),
+    DRAIN("their node is drained"),
+    VOLUME("their volume is moved or restored"),
+    UNSUITABLE_NODE("their node no longer suits them");
+
+    private final String sentence;
+
+    ReplacementReason(String sentence) {
+        this.sentence = sentence;
+    }
+
+    public String sentence() {
+        return sentence;
+    }
+
+    /// Returns true if the tasks ended by themselves, which they may do on one node after the other.
+    public boolean isExit() {
+        return this == FAILED || this == REJECTED || this == COMPLETED;
+    }
+}

@@ -1,0 +1,35 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.decision.Decision;
+import io.panal.core.decision.VolumeReason;
+import io.panal.core.model.Node;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import java.util.Optional;
+
+/// Finds the reason of a move in the state at its end, because a transfer does not store who has begun it.
+final class MoveDecisions {
+    private MoveDecisions() {}
+
+    /// Returns the decision for a volume whose transfer is about to be committed; empty for a restore.
+    static Optional<Decision> explain(Volume volume, View view) {
+        return volume.transfer()
+                .filter(transfer -> transfer.backup().isEmpty())
+                .map(transfer -> view.nodes().require(transfer.target()))
+                .map(target -> new Decision.Move(
+                        volume, volume.home().hostname(), target.hostname(), findReason(volume, view)));
+    }
+
+    private static VolumeReason findReason(Volume volume, View view) {
+        boolean ownerIsDrained = volume.owner()
+                .flatMap(view.nodes()::find)
+                .filter(owner -> owner.spec().availability() == Node.Availability.DRAIN)
+                .isPresent();
+        if (ownerIsDrained) {
+            return VolumeReason.DRAIN;
+        }
+        boolean isRebalancing = view.servicesMounting(volume.name()).stream()
+                .anyMatch(service -> service.rebalanceUnderWay().isPresent());
+        return isRebalancing ? VolumeReason.REBALANCE : VolumeReason.USER;
+    }
+}
