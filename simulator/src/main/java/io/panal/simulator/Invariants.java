@@ -8,12 +8,14 @@ import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.SlotAddress;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +68,9 @@ final class Invariants {
         }
         view.nodes().all().forEach(node -> node.attachments().forEach(attachment -> claim(attachment, owned)));
         view.guests().all().forEach(guest -> claim(guest.attachment(), owned));
+        view.volumes()
+                .all()
+                .forEach(volume -> volume.addresses().forEach(reserved -> claim(reserved.attachment(), owned)));
         for (Service service : view.services().all()) {
             for (Service.VirtualIp vip : service.endpoint().virtualIps()) {
                 claim(new Task.Attachment(vip.networkId(), List.of(vip.addr()), List.of()), owned);
@@ -202,13 +207,33 @@ final class Invariants {
         }
     }
 
-    private static void noAddressIsGivenTwice(View view) {
-        TreeSet<String> given = new TreeSet<>();
+    /// Only the tasks of one slot with a volume share an address, and at most one of them is live.
+    private static void giveAddressesOfTasks(View view, Set<String> given) {
+        Set<SlotAddress> ofSlots = new LinkedHashSet<>();
+        view.volumes().all().forEach(volume -> ofSlots.addAll(volume.addresses()));
+        Set<String> ofLiveTasks = new TreeSet<>();
         for (Task task : view.tasks().all()) {
-            if (!task.isReleased()) {
-                task.networksAttachments().forEach(attachment -> giveAddresses(attachment, given));
+            for (Task.Attachment attachment :
+                    task.isReleased() ? List.<Task.Attachment>of() : task.networksAttachments()) {
+                if (view.revisionOf(task).spec().mounts().isEmpty()) {
+                    giveAddresses(attachment, given);
+                    continue;
+                }
+                attachment
+                        .addresses()
+                        .forEach(address -> ofSlots.add(new SlotAddress(
+                                task.serviceId(), task.origin().slot(), attachment.network(), address)));
+                if (task.isLive()) {
+                    giveAddresses(attachment, ofLiveTasks);
+                }
             }
         }
+        ofSlots.forEach(address -> giveAddresses(address.attachment(), given));
+    }
+
+    private static void noAddressIsGivenTwice(View view) {
+        TreeSet<String> given = new TreeSet<>();
+        giveAddressesOfTasks(view, given);
         view.guests().all().forEach(guest -> giveAddresses(guest.attachment(), given));
         for (Node node : view.nodes().all()) {
             node.attachments().forEach(attachment -> giveAddresses(attachment, given));

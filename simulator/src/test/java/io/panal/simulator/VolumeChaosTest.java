@@ -56,18 +56,19 @@ class VolumeChaosTest {
             world = new World(seed);
             swarm = seed % 3 == 0 ? SimulatedSwarm.voting(world, 3, 2) : SimulatedSwarm.of(world, 3, 2);
             user = new VolumeUser(swarm);
+            user.createNetwork("10.9.0.0/24");
             swarm.volumeInvariants().share("files");
         }
 
         private List<ServiceSpec> specs(String image) {
             return List.of(
-                    VolumeUser.spec("db", image, 1, "", "rows" + DRAIN + SAVED, SHARED),
+                    VolumeUser.spec("db", image, 1, VolumeUser.IN_NETWORK, "rows" + DRAIN + SAVED, SHARED),
                     VolumeUser.spec("indexer", image, 1, "", SHARED),
                     VolumeUser.spec(
                             "shards",
                             image,
                             2,
-                            "",
+                            VolumeUser.IN_NETWORK,
                             "shard-{{.Task.Slot}}" + SAVED + ",io.panal.backup.verify=*/2 * * * *"));
         }
 

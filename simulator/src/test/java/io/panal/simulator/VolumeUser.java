@@ -7,6 +7,7 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.model.Id;
+import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Secret;
@@ -24,6 +25,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// A user of a simulated swarm who runs services with volumes.
 record VolumeUser(SimulatedSwarm swarm) {
+    static final Id<Network> NETWORK = new Id<>("backend");
+
+    /// Attaches a [#spec] to the network of [#createNetwork].
+    static final String IN_NETWORK = "\"Networks\": [{\"Target\": \"backend\"}]";
+
     /// @param mounts each `NAME` or `NAME,LABEL=VALUE,...`
     static ServiceSpec spec(String name, String image, int replicas, String more, String... mounts) {
         List<Object> all = new ArrayList<>();
@@ -134,6 +140,16 @@ record VolumeUser(SimulatedSwarm swarm) {
                                 .hostname()
                         : task.status().err())
                 .toList();
+    }
+
+    /// Creates a dual-stack overlay.
+    void createNetwork(String ipv4Subnet) {
+        String json = """
+                {"Name": "back", "Driver": "overlay", "EnableIPv6": true,
+                 "IPAM": {"Config": [{"Subnet": "%s"}, {"Subnet": "fd09::/64"}]}}
+                """.formatted(ipv4Subnet);
+        ask(new Command.CreateNetwork(
+                NETWORK, Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), Network.NetworkSpec.class)));
     }
 
     /// Creates the secret `s3`.

@@ -125,7 +125,16 @@ public record NetworkOrders(
 
     /// @param ip the address in the overlay
     /// @param host the underlay address of its node
-    public record Peer(String ip, String host) {}
+    /// @param task the id of the task, if its successor may get the same address; otherwise empty. Nodes end their
+    ///     connections to the address when it changes. Releases before 0.3.1 ignore it
+    public record Peer(
+            String ip,
+            String host,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String task) {
+        public Peer(String ip, String host) {
+            this(ip, host, "");
+        }
+    }
 
     /// @param names the first one is the name of the address
     /// @param lacksIpv6 see [Backend]

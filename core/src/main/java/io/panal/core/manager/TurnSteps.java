@@ -1,6 +1,7 @@
 package io.panal.core.manager;
 
 import io.panal.core.manager.allocator.Allocator;
+import io.panal.core.manager.allocator.SlotAddresses;
 import io.panal.core.manager.control.ClusterControl;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.keys.NetworkKeys;
@@ -118,6 +119,7 @@ final class TurnSteps {
         Scheduler.reconcile(turn, held, dispatcher.unclaimed());
         turn.worksForAll();
         FencedSlots.fenceAssigned(fenced, turn);
+        SlotAddresses.reserveForAssignedTasks(turn, allocated);
         if (turn.isPostponed()) {
             retried.forEach(revision ->
                     agenda.askAgain(allocated.revisions().require(revision).serviceId(), turn.now()));

@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.core.setting.LabelPlace;
 import java.time.Instant;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 /// @param name unique in the swarm, and the volume's name on its node
 /// @param labels the labels of the mounts that name it; kept when their services are removed
 /// @param condition the volume's condition, as its owner reports it
+/// @param addresses the overlay addresses that it reserves for its writers
 public record Volume(
         Id<Volume> id,
         Meta meta,
@@ -20,11 +22,13 @@ public record Volume(
         Home home,
         Condition condition,
         Transfers transfers,
-        Backups backups)
+        Backups backups,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<SlotAddress> addresses)
         implements Stored<Volume> {
 
     public Volume {
         labels = Labels.of(labels, LabelPlace.VOLUME);
+        addresses = List.copyOf(addresses);
     }
 
     /// Where the data is.
@@ -308,7 +312,8 @@ public record Volume(
                 new Home(Optional.empty(), "", 0, "", List.of(), false),
                 new Condition(State.EXPECTED, 0, ""),
                 new Transfers(Optional.empty(), Optional.empty(), Optional.empty()),
-                Backups.NONE);
+                Backups.NONE,
+                List.of());
     }
 
     public Optional<Id<Node>> owner() {
@@ -439,7 +444,7 @@ public record Volume(
     }
 
     private Volume withHome(Home next) {
-        return new Volume(id, meta, name, labels, next, condition, transfers, backups);
+        return new Volume(id, meta, name, labels, next, condition, transfers, backups, addresses);
     }
 
     public Volume withTransfer(Transfer next) {
@@ -466,23 +471,27 @@ public record Volume(
     }
 
     private Volume withTransfers(Transfers next) {
-        return new Volume(id, meta, name, labels, home, condition, next, backups);
+        return new Volume(id, meta, name, labels, home, condition, next, backups, addresses);
     }
 
     public Volume withCondition(Condition next) {
-        return new Volume(id, meta, name, labels, home, next, transfers, backups);
+        return new Volume(id, meta, name, labels, home, next, transfers, backups, addresses);
     }
 
     public Volume withBackups(Backups next) {
-        return new Volume(id, meta, name, labels, home, condition, transfers, next);
+        return new Volume(id, meta, name, labels, home, condition, transfers, next, addresses);
+    }
+
+    public Volume withAddresses(List<SlotAddress> next) {
+        return new Volume(id, meta, name, labels, home, condition, transfers, backups, next);
     }
 
     public Volume withLabels(Map<String, String> next) {
-        return new Volume(id, meta, name, next, home, condition, transfers, backups);
+        return new Volume(id, meta, name, next, home, condition, transfers, backups, addresses);
     }
 
     @Override
     public Volume stamped(Meta stamp) {
-        return new Volume(id, stamp, name, labels, home, condition, transfers, backups);
+        return new Volume(id, stamp, name, labels, home, condition, transfers, backups, addresses);
     }
 }

@@ -12,6 +12,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
+import io.panal.core.model.SlotAddress;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.User;
@@ -27,8 +28,8 @@ import org.pcollections.TreePMap;
 
 /// The IPv4 addresses in use in each network. Immutable.
 ///
-/// Derived from services, tasks that have not ended, nodes and guests: an address is free as soon as its object is
-/// gone.
+/// Derived from services, tasks that have not ended, nodes, guests and volumes: an address is free as soon as its
+/// last object is gone.
 public final class Leases implements Derived<Leases> {
     static final Leases NONE = new Leases(TreePMap.empty());
 
@@ -41,15 +42,22 @@ public final class Leases implements Derived<Leases> {
     /// The addresses in use in one network.
     ///
     /// @param latest the last address that was allocated; it may be free again
-    private record Taken(Numbers numbers, long latest) {
-        static final Taken NOTHING = new Taken(Numbers.NONE, Ipv4Addresses.NOTHING);
+    /// @param sharers counts the owners beyond the first, because a [SlotAddress] belongs to volumes and tasks
+    private record Taken(Numbers numbers, long latest, PSortedMap<Long, Integer> sharers) {
+        static final Taken NOTHING = new Taken(Numbers.NONE, Ipv4Addresses.NOTHING, TreePMap.empty());
 
         Taken with(long address) {
-            return new Taken(numbers.with(address), address);
+            return numbers.has(address)
+                    ? new Taken(numbers, latest, sharers.plus(address, sharers.getOrDefault(address, 0) + 1))
+                    : new Taken(numbers.with(address), address, sharers);
         }
 
         Taken without(long address) {
-            return new Taken(numbers.without(address), latest);
+            int count = sharers.getOrDefault(address, 0);
+            if (count == 0) {
+                return new Taken(numbers.without(address), latest, sharers);
+            }
+            return new Taken(numbers, latest, count == 1 ? sharers.minus(address) : sharers.plus(address, count - 1));
         }
     }
 
@@ -110,12 +118,16 @@ public final class Leases implements Derived<Leases> {
             case Task task -> task.isReleased() ? List.of() : task.networksAttachments();
             case Node node -> node.attachments();
             case Guest guest -> List.of(guest.attachment());
+            case Volume volume ->
+                volume.addresses().stream()
+                        .map(SlotAddress::attachment)
+                        .distinct()
+                        .toList();
             case Cluster _,
                     Network _,
                     Revision _,
                     Secret _,
                     Config _,
-                    Volume _,
                     Certificate _,
                     Issuer _,
                     User _,
@@ -136,7 +148,7 @@ public final class Leases implements Derived<Leases> {
         for (Map.Entry<String, Long> each : latest.entrySet()) {
             Id<Network> network = new Id<>(each.getKey());
             Taken taken = of(network);
-            remembered = remembered.plus(network, new Taken(taken.numbers(), each.getValue()));
+            remembered = remembered.plus(network, new Taken(taken.numbers(), each.getValue(), taken.sharers()));
         }
         return new Leases(remembered);
     }

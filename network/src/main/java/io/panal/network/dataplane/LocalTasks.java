@@ -48,7 +48,7 @@ final class LocalTasks implements Closeable {
     private final VirtualAddresses services = new VirtualAddresses();
     private final DeadEndpoints deadEndpoints = new DeadEndpoints();
     private NameTable names = NameTable.EMPTY;
-    private Map<Endpoint, Boolean> lastEndpoints = Map.of();
+    private Map<Endpoint, Holder> lastEndpoints = Map.of();
     /// Whether connections from before this daemon's start have been checked.
     private boolean checkedEarlier;
 
@@ -80,6 +80,29 @@ final class LocalTasks implements Closeable {
 
     List<TaskPlan> readyPlans() {
         return tasks.values().stream().map(Task::plan).toList();
+    }
+
+    /// Returns the ready tasks in an overlay, except those whose address belongs to a successor on another node.
+    List<TaskPlan> membersOf(OverlayNetwork overlay) {
+        Set<InetAddress> remote = overlay.remoteSlotAddresses();
+        return readyPlans().stream()
+                .filter(plan -> plan.endpointOn(overlay.id())
+                        .filter(endpoint -> !remote.contains(endpoint.address().address()))
+                        .isPresent())
+                .toList();
+    }
+
+    /// Returns the ids of the networks in which another task of this node has the same address as this one.
+    Set<String> networksWithSharedAddress(TaskNetwork task) {
+        return plans().stream()
+                .map(TaskPlan::task)
+                .filter(other -> !other.taskId().equals(task.taskId()))
+                .flatMap(other -> other.attachments().stream())
+                .filter(other -> task.attachments().stream()
+                        .anyMatch(attachment -> attachment.networkId().equals(other.networkId())
+                                && attachment.addressCidr().equals(other.addressCidr())))
+                .map(TaskNetwork.Attachment::networkId)
+                .collect(Collectors.toSet());
     }
 
     List<TaskPlan> preparing() {
@@ -331,15 +354,18 @@ final class LocalTasks implements Closeable {
     ///
     /// @param host conntrack entries of the host's namespace
     void endDeadConnections(Optional<NetworkState> state, DeadEndpoints.ConnectionTable host) {
-        Map<Endpoint, Boolean> endpoints = endpoints(state);
-        Map<Endpoint, Boolean> dead = new HashMap<>(lastEndpoints);
-        dead.keySet().removeAll(endpoints.keySet());
+        Map<Endpoint, Holder> endpoints = endpoints(state);
+        Map<Endpoint, Holder> dead = new HashMap<>(lastEndpoints);
+        dead.entrySet().removeIf(previous -> {
+            Holder present = endpoints.get(previous.getKey());
+            return present != null && !present.isSuccessorOf(previous.getValue());
+        });
         lastEndpoints = endpoints;
         Optional<String> ingressId = state.flatMap(NetworkState::ingress).map(OverlayNetwork::id);
         Map<DeadEndpoints.ConnectionTable, Set<InetAddress>> removed = new HashMap<>();
-        dead.forEach((endpoint, isOnHostBridge) -> {
+        dead.forEach((endpoint, holder) -> {
             boolean isPublished = ingressId.equals(Optional.of(endpoint.networkId()));
-            if (isOnHostBridge) {
+            if (holder.isOnHostBridge()) {
                 removed.computeIfAbsent(host, _ -> new HashSet<>()).add(endpoint.address());
             }
             tables(endpoint.networkId(), isPublished, host)
@@ -386,28 +412,33 @@ final class LocalTasks implements Closeable {
         return address -> !known.contains(address) && subnets.stream().anyMatch(subnet -> subnet.contains(address));
     }
 
-    /// All endpoints, and whether each is on a bridge in the host's namespace.
-    private Map<Endpoint, Boolean> endpoints(Optional<NetworkState> state) {
-        Map<Endpoint, Boolean> endpoints = new HashMap<>();
+    /// Returns all endpoints. Of the tasks that share one, a remote task holds it, or else the oldest local one.
+    private Map<Endpoint, Holder> endpoints(Optional<NetworkState> state) {
+        Map<Endpoint, Holder> endpoints = new HashMap<>();
         for (OverlayNetwork overlay : state.map(NetworkState::overlays).orElse(List.of())) {
             overlay.peers()
-                    .forEach(
-                            peer -> endpoints.put(new Endpoint(overlay.id(), InetAddress.ofLiteral(peer.ip())), false));
+                    .forEach(peer -> endpoints.put(
+                            new Endpoint(overlay.id(), InetAddress.ofLiteral(peer.ip())),
+                            new Holder(peer.task(), false)));
         }
         for (TaskPlan plan : plans()) {
             for (TaskEndpoint endpoint : plan.endpoints()) {
                 endpoint.addresses()
-                        .forEach(address -> endpoints.put(
+                        .forEach(address -> endpoints.putIfAbsent(
                                 new Endpoint(endpoint.networkId(), address.address()),
-                                endpoint.local().isPresent()));
+                                endpoint.local().isPresent()
+                                        ? Holder.ON_HOST_BRIDGE
+                                        : new Holder(plan.task().taskId(), false)));
             }
             plan.gatewayAddress()
-                    .ifPresent(address -> endpoints.put(new Endpoint(HostTable.GATEWAY, address.address()), true));
+                    .ifPresent(address ->
+                            endpoints.put(new Endpoint(HostTable.GATEWAY, address.address()), Holder.ON_HOST_BRIDGE));
         }
         state.flatMap(NetworkState::ingress).filter(Ipv6Aliases::areIn).ifPresent(ingress -> {
             for (Endpoint endpoint : List.copyOf(endpoints.keySet())) {
                 if (endpoint.networkId().equals(ingress.id()) && endpoint.address() instanceof Inet4Address) {
-                    endpoints.put(new Endpoint(ingress.id(), Ipv6Aliases.of(endpoint.address())), false);
+                    endpoints.put(
+                            new Endpoint(ingress.id(), Ipv6Aliases.of(endpoint.address())), new Holder("", false));
                 }
             }
         });
@@ -415,6 +446,17 @@ final class LocalTasks implements Closeable {
     }
 
     private record Endpoint(String networkId, InetAddress address) {}
+
+    /// Describes who has an endpoint.
+    ///
+    /// @param task the task's id; empty if it is unknown
+    private record Holder(String task, boolean isOnHostBridge) {
+        static final Holder ON_HOST_BRIDGE = new Holder("", true);
+
+        boolean isSuccessorOf(Holder previous) {
+            return !task.isEmpty() && !previous.task.isEmpty() && !task.equals(previous.task);
+        }
+    }
     /// Whether no task is connected to the gateway bridge.
     boolean isGatewayUnused() {
         return plans().stream().allMatch(plan -> plan.gatewayAddress().isEmpty());

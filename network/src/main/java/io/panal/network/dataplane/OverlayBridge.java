@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +134,7 @@ final class OverlayBridge implements Closeable {
 
     /// Makes bridge, tunnel and the entries for remote endpoints match.
     ///
-    /// @param local addresses of endpoints on this node, even if the peers contain them
+    /// @param local addresses of endpoints on this node; they override a peer, unless that is a slot's task
     void match(OverlayNetwork desired, Underlay underlay, Set<InetAddress> local, Deviations findings)
             throws IOException {
         String where = "network " + desired.name();
@@ -301,7 +302,7 @@ final class OverlayBridge implements Closeable {
         Map<InetAddress, InetAddress> peers = new LinkedHashMap<>();
         for (OverlayNetwork.Peer peer : desired.peers()) {
             InetAddress address = InetAddress.ofLiteral(peer.ip());
-            if (!local.contains(address)) {
+            if (!local.contains(address) || !peer.task().isEmpty()) {
                 peers.put(address, InetAddress.ofLiteral(peer.host()));
             }
         }
@@ -320,9 +321,8 @@ final class OverlayBridge implements Closeable {
         if (bridge.isEmpty() || pairs.isEmpty()) {
             return;
         }
-        Map<String, Links.Link> links = new HashMap<>();
-        Links.list(inside).forEach(link -> links.put(link.name(), link));
-        Map<Integer, List<Neighbours.FdbEntry>> entries = Neighbours.fdbEntries(inside);
+        Map<String, Links.Link> links = linksByName();
+        Set<InetAddress> reachable = addressesWithEntry(pairs, links);
         for (VethPair pair : pairs) {
             try {
                 Links.Link port = links.get(pair.port());
@@ -330,11 +330,44 @@ final class OverlayBridge implements Closeable {
                     create(pair, findings);
                 } else {
                     matchPort(pair, port, bridge.get(), findings);
-                    matchEntry(pair, port, entries, findings);
+                    matchEntry(pair, port, !reachable.add(pair.address()), findings);
                 }
             } catch (IOException failure) {
                 found.add("%s has no interface %s: %s".formatted(pair.owner(), pair.device(), failure.getMessage()));
             }
+        }
+    }
+
+    private Map<String, Links.Link> linksByName() throws IOException {
+        Map<String, Links.Link> links = new HashMap<>();
+        Links.list(inside).forEach(link -> links.put(link.name(), link));
+        return links;
+    }
+
+    /// Returns the addresses whose FDB entry leads to one of these pairs. Tasks of one slot share an entry.
+    private Set<InetAddress> addressesWithEntry(List<VethPair> pairs, Map<String, Links.Link> links)
+            throws IOException {
+        Map<Integer, List<Neighbours.FdbEntry>> entries = Neighbours.fdbEntries(inside);
+        Set<InetAddress> addresses = new HashSet<>();
+        for (VethPair pair : pairs) {
+            Links.Link port = links.get(pair.port());
+            String mac = NeighbourEntries.mac(pair.address());
+            if (port != null
+                    && entries.getOrDefault(port.index(), List.of()).stream()
+                            .anyMatch(entry -> entry.mac().equals(mac))) {
+                addresses.add(pair.address());
+            }
+        }
+        return addresses;
+    }
+
+    /// Directs an address to the first of the pairs that share it, unless it leads to one of them already.
+    void handOver(List<VethPair> sharers) throws IOException {
+        Map<String, Links.Link> links = linksByName();
+        Links.Link port = links.get(sharers.getFirst().port());
+        if (port != null && addressesWithEntry(sharers, links).isEmpty()) {
+            inside.send(Neighbours.addPortEntry(
+                    port.index(), Links.macOf(sharers.getFirst().address())));
         }
     }
 
@@ -373,12 +406,8 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    private void matchEntry(
-            VethPair pair, Links.Link port, Map<Integer, List<Neighbours.FdbEntry>> entries, Deviations findings)
-            throws IOException {
+    private void matchEntry(VethPair pair, Links.Link port, boolean exists, Deviations findings) throws IOException {
         String mac = NeighbourEntries.mac(pair.address());
-        boolean exists = entries.getOrDefault(port.index(), List.of()).stream()
-                .anyMatch(entry -> entry.mac().equals(mac));
         String what = "FDB entry of " + port.name();
         if (findings.mendsUnless(
                 exists, pair.owner(), what, NeighbourEntries.shown(mac) + " missing", NeighbourEntries.shown(mac))) {
@@ -390,11 +419,20 @@ final class OverlayBridge implements Closeable {
     ///
     /// @param port name of the bridge's end, at most 15 bytes
     void connect(String port, String device, InetAddress address, OpenDescriptor into) throws IOException {
+        int index = addPort(port, device, address, into);
+        inside.send(Links.staticPort(index), Neighbours.addPortEntry(index, Links.macOf(address)));
+    }
+
+    /// Connects a task whose predecessor still has the address. It receives no unicast before [#handOver].
+    void connectSuccessor(String port, String device, InetAddress address, OpenDescriptor into) throws IOException {
+        inside.send(Links.staticPort(addPort(port, device, address, into)));
+    }
+
+    private int addPort(String port, String device, InetAddress address, OpenDescriptor into) throws IOException {
         int bridge = Links.required(inside, BRIDGE).index();
         Links.NamespaceLink taskEnd = Links.NamespaceLink.of(device, address);
         inside.send(Links.remove(port), Links.vethPair(port, bridge, mtu, taskEnd, into), Links.up(port));
-        int index = Links.required(inside, port).index();
-        inside.send(Links.staticPort(index), Neighbours.addPortEntry(index, Links.macOf(address)));
+        return Links.required(inside, port).index();
     }
 
     /// Removes a veth pair. Safe to repeat.

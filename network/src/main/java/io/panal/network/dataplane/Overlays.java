@@ -86,7 +86,7 @@ final class Overlays implements Closeable {
         for (OverlayNetwork overlay : desired.overlays()) {
             try {
                 match(overlay, underlay, tasks, findings);
-                matchVethPairs(overlay, tasks.readyPlans(), found, findings);
+                matchVethPairs(overlay, tasks.membersOf(overlay), found, findings);
             } catch (IOException failure) {
                 unusable.put(overlay.id(), sentence(overlay, failure));
                 found.add(sentence(overlay, failure));

@@ -171,7 +171,7 @@ final class TaskAttachments {
         }
         Preparation preparation = prepare(desired);
         try {
-            finish(preparation.plan(), create(preparation));
+            finish(preparation, create(preparation));
         } catch (IOException | RuntimeException failure) {
             undo(preparation.plan());
             throw failure;
@@ -206,7 +206,7 @@ final class TaskAttachments {
         List<TaskEndpoint> added = next.endpoints().stream()
                 .filter(endpoint -> !before.endpoints().contains(endpoint))
                 .toList();
-        Map<String, VethPairs.Connector> connectors = devices.vethPairs().connectors(next.task());
+        Map<String, VethPairs.Connector> connectors = devices.vethPairs().connectors(next.task(), Set.of());
         devices.ports().reserveNew(before.task().hostPorts(), next.task().hostPorts());
         place.plan(next.task().taskId()).write(next);
         tasks.changePlan(next);
@@ -250,12 +250,14 @@ final class TaskAttachments {
     }
 
     /// The state between the two locked steps of an attach. The kernel works without the lock meanwhile.
-    private record Preparation(TaskPlan plan, Map<String, VethPairs.Connector> connectors) {}
+    private record Preparation(
+            TaskPlan plan, Map<String, VethPairs.Connector> connectors, Set<String> sharedNetworks) {}
 
     private Preparation prepare(TaskNetwork desired) throws IOException {
         try (var _ = Held.lock(lock)) {
             detach(desired.taskId());
-            Map<String, VethPairs.Connector> connectors = devices.vethPairs().connectors(desired);
+            Set<String> shared = tasks.networksWithSharedAddress(desired);
+            Map<String, VethPairs.Connector> connectors = devices.vethPairs().connectors(desired, shared);
             TaskPlan plan = plan(desired);
             tasks.prepare(plan);
             try {
@@ -266,7 +268,7 @@ final class TaskAttachments {
                 forget(plan);
                 throw failure;
             }
-            return new Preparation(plan, connectors);
+            return new Preparation(plan, connectors, shared);
         }
     }
 
@@ -328,9 +330,12 @@ final class TaskAttachments {
         return TaskNamespace.create(path, plan, connection, outboundRoutes(plan));
     }
 
-    private void finish(TaskPlan plan, TaskNamespace namespace) throws IOException {
+    private void finish(Preparation preparation, TaskNamespace namespace) throws IOException {
+        TaskPlan plan = preparation.plan();
         try (var _ = Held.lock(lock)) {
             tasks.add(plan, namespace, false);
+            // The predecessor may have ended meanwhile.
+            handOverAddresses(plan, preparation.sharedNetworks());
             matchFilters();
             matchNames();
             if (state.isPresent()) {
@@ -426,6 +431,17 @@ final class TaskAttachments {
             matchPorts(new ArrayList<>());
         }
         matchNames();
+        handOverAddresses(plan, tasks.networksWithSharedAddress(plan.task()));
+    }
+
+    /// Makes a task's addresses in these networks lead to one of the tasks that are attached with them now.
+    private void handOverAddresses(TaskPlan plan, Set<String> networkIds) throws IOException {
+        for (OverlayNetwork overlay : state.map(NetworkState::overlays).orElse(List.of())) {
+            if (networkIds.contains(overlay.id())) {
+                devices.vethPairs()
+                        .handOver(plan.endpointOn(overlay.id()).orElseThrow(), tasks.membersOf(overlay), place);
+            }
+        }
     }
 
     void removeFiles(String taskId) throws IOException {

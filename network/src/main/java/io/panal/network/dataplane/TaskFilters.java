@@ -73,9 +73,7 @@ final class TaskFilters {
         List<TaskPlan> plans = tasks.readyPlans();
         attempt("network " + Sandbox.GATEWAY_NETWORK, found, () -> matchGateway(plans, findings));
         for (OverlayNetwork overlay : state.overlays()) {
-            List<TaskPlan> inside = plans.stream()
-                    .filter(plan -> plan.endpointOn(overlay.id()).isPresent())
-                    .toList();
+            List<TaskPlan> inside = tasks.membersOf(overlay);
             attempt("network " + overlay.name(), found, () -> matchSenders(overlay, inside, findings));
             for (TaskPlan plan : overlay.ingress() ? inside : List.<TaskPlan>of()) {
                 TaskNamespace namespace = tasks.namespace(plan.task().taskId()).orElseThrow();

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Connects tasks to overlays, to this host's bridges and to the gateway bridge by veth pairs, and to parent
 /// interfaces by macvlan or ipvlan.
@@ -41,27 +42,48 @@ final class VethPairs {
 
     /// The connectors of a task's networks, by network id.
     ///
+    /// @param shared the ids of the networks in which a predecessor on this node still has the task's address
     /// @throws IOException if a network cannot be used; the message tells users why
-    Map<String, Connector> connectors(TaskNetwork desired) throws IOException {
+    Map<String, Connector> connectors(TaskNetwork desired, Set<String> shared) throws IOException {
         Map<String, Connector> connectors = new HashMap<>();
         for (TaskNetwork.Attachment attachment : desired.attachments()) {
-            connectors.put(attachment.networkId(), connector(attachment.networkId()));
+            connectors.put(
+                    attachment.networkId(), connector(attachment.networkId(), shared.contains(attachment.networkId())));
         }
         return connectors;
     }
 
-    private Connector connector(String networkId) throws IOException {
+    private Connector connector(String networkId, boolean isSuccessor) throws IOException {
         if (parents.find(networkId).isPresent()) {
             ParentNetwork network = parents.required(networkId);
             return (_, endpoint, into) -> parents.connect(network, endpoint, into);
         }
         if (bridges.find(networkId).isEmpty()) {
             OverlayBridge overlay = overlays.required(networkId);
+            if (isSuccessor) {
+                return (port, endpoint, into) -> overlay.connectSuccessor(
+                        port, endpoint.device(), endpoint.address().address(), into);
+            }
             return (port, endpoint, into) ->
                     overlay.connect(port, endpoint.device(), endpoint.address().address(), into);
         }
         BridgeDevice device = bridges.required(networkId);
         return (port, endpoint, into) -> device.connect(port, endpoint.link(), into);
+    }
+
+    /// Directs an overlay's address to one of these tasks that has it, unless one of them receives it already.
+    void handOver(TaskEndpoint shared, List<TaskPlan> plans, Dataplane.Place place) throws IOException {
+        List<VethPair> sharers = plans.stream()
+                .flatMap(plan -> plan
+                        .endpointOn(shared.networkId())
+                        .filter(endpoint -> endpoint.address().equals(shared.address()))
+                        .map(endpoint -> VethPair.of(plan, endpoint, place))
+                        .stream())
+                .toList();
+        Optional<OverlayBridge> bridge = overlays.find(shared.networkId());
+        if (bridge.isPresent() && !sharers.isEmpty()) {
+            bridge.get().handOver(sharers);
+        }
     }
 
     /// Connects some of a task's endpoints.

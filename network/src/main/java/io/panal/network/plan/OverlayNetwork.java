@@ -101,7 +101,21 @@ public record OverlayNetwork(
     ///
     /// @param ip address in the overlay
     /// @param host address of its node
-    public record Peer(String ip, String host) {}
+    /// @param task the id of the task, if its successor may get the same address; otherwise empty
+    public record Peer(String ip, String host, String task) {
+        public Peer(String ip, String host) {
+            this(ip, host, "");
+        }
+    }
+
+    /// Returns the addresses that slots have on other nodes. A task of this node with such an address has been
+    /// replaced while the node was away.
+    public Set<InetAddress> remoteSlotAddresses() {
+        return peers.stream()
+                .filter(peer -> !peer.task().isEmpty())
+                .map(peer -> InetAddress.ofLiteral(peer.ip()))
+                .collect(Collectors.toSet());
+    }
 
     /// A service with tasks in the overlay.
     ///

@@ -103,7 +103,8 @@ final class NetworkPlans {
                 overlay.sealing().map(NetworkPlans::keys),
                 overlay.peers().stream()
                         .filter(peer -> isIpv6(peer.host()) == isIpv6(nodeAddress))
-                        .flatMap(peer -> withIpv6(peer.ip(), ipv6).map(ip -> new OverlayNetwork.Peer(ip, peer.host())))
+                        .flatMap(peer -> withIpv6(peer.ip(), ipv6)
+                                .map(ip -> new OverlayNetwork.Peer(ip, peer.host(), peer.task())))
                         .toList(),
                 services,
                 published);

@@ -4,6 +4,7 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Ipv6Subnet;
 import io.panal.core.model.Network;
+import io.panal.core.model.SlotAddress;
 import io.panal.core.store.Leases;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +120,7 @@ final class Addresses {
 
     private final Turn turn;
     private final NavigableMap<Id<Network>, Space> spaces = new TreeMap<>();
+    private final NavigableMap<Id<Network>, Long> idleReservations = new TreeMap<>();
 
     Addresses(Turn turn) {
         this.turn = turn;
@@ -173,14 +175,25 @@ final class Addresses {
         return give(network).map(space(network)::all);
     }
 
+    /// Returns a reserved address together with its IPv6 addresses.
+    List<String> withIpv6(SlotAddress reserved) {
+        return space(reserved.network()).all(reserved.address());
+    }
+
     /// How many addresses of a network are in use, for the message that it is full.
     String use(Id<Network> network) {
         List<Range> ranges = space(network).ranges();
-        return "%d of %d are in use"
+        long idle = idleReservations.computeIfAbsent(network, _ -> SlotAddresses.countIdle(network, turn.view()));
+        String remedy = idle == 0
+                ? ""
+                : ", %d of them by stopped slots with pinned volumes: remove their services or volumes, or use a larger subnet"
+                        .formatted(idle);
+        return "%d of %d are in use%s"
                 .formatted(
                         ranges.stream()
                                 .mapToLong(range -> range.given(leases()))
                                 .sum(),
-                        ranges.stream().mapToLong(Range::capacity).sum());
+                        ranges.stream().mapToLong(Range::capacity).sum(),
+                        remedy);
     }
 }

@@ -8,6 +8,7 @@ import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.SlotAddress;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus.Reason;
@@ -136,6 +137,7 @@ public final class Allocator {
         boolean disablesIpv6 = view.containerOf(task)
                 .filter(spec -> ContainerSpec.disablesIpv6(spec.sysctls()))
                 .isPresent();
+        List<SlotAddress> reserved = SlotAddresses.findFor(task, view);
         List<Task.Attachment> given = new ArrayList<>();
         for (Id<Network> id : Attachments.desiredBy(service.get(), view)) {
             Network network = view.networks().require(id);
@@ -143,7 +145,11 @@ public final class Allocator {
                 given.add(new Task.Attachment(id, List.of(), List.of()));
                 continue;
             }
-            Optional<List<String>> leased = addresses.giveAll(id);
+            Optional<List<String>> leased = reserved.stream()
+                    .filter(address -> address.network().equals(id))
+                    .findFirst()
+                    .map(addresses::withIpv6)
+                    .or(() -> addresses.giveAll(id));
             if (leased.isEmpty()) {
                 return task.waitingBecause(Reason.OTHER, full(network), turn.now());
             }

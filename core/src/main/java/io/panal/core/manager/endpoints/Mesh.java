@@ -25,10 +25,13 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.model.TaskTemplate;
+import io.panal.core.model.VolumeUse;
 import io.panal.core.route.RoutedTasks;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,7 +53,9 @@ final class Mesh {
     private static final Function<Backend, Optional<Backend>> ALL_BACKENDS = Optional::of;
 
     /// An address, and the node that has it.
-    private record Place(Id<Node> node, Peer peer) {}
+    ///
+    /// @param succession orders the tasks of a slot that share the address: the successor has the highest
+    private record Place(Id<Node> node, Peer peer, Instant succession) {}
 
     /// A node has no peers on itself.
     private record Beyond(Id<Node> node) implements Function<Place, Optional<Peer>> {
@@ -77,6 +82,10 @@ final class Mesh {
 
     private final Map<Id<Task>, Id<Service>> owners = new LinkedHashMap<>();
     private Pages<Place> places = Pages.by(place -> place.peer().ip());
+
+    /// The claims of tasks that may share their address with other tasks of their slot, by address.
+    private final Map<String, List<Place>> claims = new LinkedHashMap<>();
+
     private Pages<Balanced> services = Pages.by(service -> service.id().value());
     private List<Named> named = List.of();
     /// The names of tasks that have started, and are not ready yet or are stopping.
@@ -198,14 +207,14 @@ final class Mesh {
         NavigableMap<String, Optional<Place>> changes = new TreeMap<>();
         for (Id<?> id : next.keySet()) {
             Optional.ofNullable(members.remove(id)).ifPresent(previous -> {
-                previous.places().forEach(place -> changes.put(place.peer().ip(), Optional.empty()));
+                previous.places().forEach(place -> changes.put(place.peer().ip(), withdraw(place)));
                 nodes.computeIfPresent(previous.node(), (_, count) -> count == 1 ? null : count - 1);
                 moved.add(previous.node());
             });
         }
         next.forEach((id, found) -> found.ifPresent(member -> {
             members.put(id, member);
-            member.places().forEach(place -> changes.put(place.peer().ip(), Optional.of(place)));
+            member.places().forEach(place -> changes.put(place.peer().ip(), claim(place)));
             nodes.merge(member.node(), 1, Integer::sum);
             moved.add(member.node());
         }));
@@ -214,7 +223,49 @@ final class Mesh {
     }
 
     private static Place place(Node node, String address) {
-        return new Place(node.id(), new Peer(address, node.status().addr()));
+        return new Place(node.id(), new Peer(address, node.status().addr()), Instant.EPOCH);
+    }
+
+    private Place place(Task task, Node node, String address, View view) {
+        boolean mayShareAddress = !network.spec().ingress()
+                && view.revisionOf(task).spec().mounts().stream().anyMatch(VolumeUse::isNamedAndLocal);
+        if (!mayShareAddress) {
+            return place(node, address);
+        }
+        var peer = new Peer(address, node.status().addr(), task.id().value());
+        return new Place(
+                node.id(), peer, task.isDesired() ? Instant.MAX : task.meta().createdAt());
+    }
+
+    /// Adds a claim, and returns where its address is now.
+    private Optional<Place> claim(Place place) {
+        if (place.peer().task().isEmpty()) {
+            return Optional.of(place);
+        }
+        List<Place> rivals = claims.computeIfAbsent(place.peer().ip(), _ -> new ArrayList<>());
+        rivals.add(place);
+        return chooseOwner(rivals);
+    }
+
+    /// Removes a claim, and returns where its address is now.
+    private Optional<Place> withdraw(Place place) {
+        List<Place> rivals = claims.getOrDefault(place.peer().ip(), new ArrayList<>());
+        rivals.remove(place);
+        if (rivals.isEmpty()) {
+            claims.remove(place.peer().ip());
+        }
+        return chooseOwner(rivals);
+    }
+
+    /// Gives an address to the successor's node. On that node a predecessor keeps the address until it has ended.
+    private static Optional<Place> chooseOwner(List<Place> rivals) {
+        Comparator<Place> order = Comparator.comparing(Place::succession)
+                .thenComparing(place -> place.peer().task());
+        return rivals.stream()
+                .max(order)
+                .flatMap(successor -> rivals.stream()
+                        .filter(place -> place.node().equals(successor.node()))
+                        .min(order));
     }
 
     private Optional<Member> member(Node node) {
@@ -318,7 +369,8 @@ final class Mesh {
                                             .isPresent()))));
         }
         return Optional.of(new Member(
-                node.get().id(), isGivenUp(task, node.get()) ? List.of() : List.of(place(node.get(), address.get()))));
+                node.get().id(),
+                isGivenUp(task, node.get()) ? List.of() : List.of(place(task, node.get(), address.get(), view))));
     }
 
     /// Whether other members may need a task that is to stop. Any other task loses its names first, as in Docker,

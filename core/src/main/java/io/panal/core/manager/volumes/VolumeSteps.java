@@ -1,5 +1,6 @@
 package io.panal.core.manager.volumes;
 
+import io.panal.core.manager.allocator.SlotAddresses;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Label;
@@ -152,6 +153,7 @@ public final class VolumeSteps {
             view.volumesOn(node.id()).forEach(volume -> open.add(volume.name()));
         } else if (object instanceof Service service) {
             view.mounts().namesOf(service.id()).forEach(open::add);
+            SlotAddresses.volumesOf(service, view).forEach(volume -> open.add(volume.name()));
         }
     }
 
@@ -212,6 +214,7 @@ public final class VolumeSteps {
         }
         Map<String, String> labels = isUsed ? VolumeClaims.labels(name, view) : next.labels();
         next = labels.equals(next.labels()) ? next : next.withLabels(labels);
+        next = SlotAddresses.reconcile(next, view);
 
         if (!next.equals(found.get())) {
             turn.put(next);
