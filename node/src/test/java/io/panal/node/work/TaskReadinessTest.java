@@ -12,7 +12,9 @@ import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -76,8 +78,13 @@ class TaskReadinessTest {
     @Test
     @RequiresRoot
     void aTaskIsAwaitedUntilItListensForOthers() throws Exception {
-        try (ServerSocketChannel other = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.2", 0))) {
-            int port = ((InetSocketAddress) other.getLocalAddress()).getPort();
+        // This socket never listens. It keeps the port free on all addresses, which one on 127.0.0.2 would not.
+        try (SocketChannel reservation = SocketChannel.open()
+                        .setOption(StandardSocketOptions.SO_REUSEADDR, true)
+                        .bind(new InetSocketAddress(0));
+                ServerSocketChannel other = ServerSocketChannel.open()) {
+            int port = ((InetSocketAddress) reservation.getLocalAddress()).getPort();
+            other.bind(new InetSocketAddress("127.0.0.2", port));
             NetworkOrders orders = orders(overlay("inside", false, List.of(), "127.0.0.2"));
             TaskReadiness readiness =
                     TaskReadiness.of(SELF, SERVICE, NetworkNamespace.ofProcess(), orders, Set.of(port), _ -> false);
