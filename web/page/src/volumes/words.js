@@ -22,8 +22,8 @@ addWords({
     'volumes.state.move': ['moving', 'moviéndose'],
     'volumes.state.restore': ['restoring', 'restaurándose'],
 
-    'volumes.trouble.down': ['The volume is on {node}, which is down. Start the node; if it is lost for good, run “panal volume restore {name}”.', 'El volumen está en {node}, que no responde. Arranca el nodo; si se ha perdido, ejecuta «panal volume restore {name}».'],
-    'volumes.trouble.node removed': ['The volume is on {node}, which was removed from the swarm. Run “panal volume restore {name}”, or give the data up with “panal volume forget {name}”.', 'El volumen está en {node}, que se eliminó del swarm. Ejecuta «panal volume restore {name}», o renuncia a los datos con «panal volume forget {name}».'],
+    'volumes.trouble.down': ['The volume is on {node}, which is down. Start the node; if it is lost for good and a backup lies elsewhere, run “panal volume restore {name}”.', 'El volumen está en {node}, que no responde. Arranca el nodo; si se ha perdido y hay una copia de seguridad en otro lugar, ejecuta «panal volume restore {name}».'],
+    'volumes.trouble.node removed': ['The volume is on {node}, which was removed from the swarm. Run “panal volume restore {name}” if a backup lies elsewhere, or give the data up with “panal volume forget {name}”.', 'El volumen está en {node}, que se eliminó del swarm. Ejecuta «panal volume restore {name}» si hay una copia de seguridad en otro lugar, o renuncia a los datos con «panal volume forget {name}».'],
     'volumes.trouble.missing': ['The volume is missing on {node}. Bring its directory back, or run “panal volume restore {name}”.', 'El volumen ha desaparecido de {node}. Recupera su directorio, o ejecuta «panal volume restore {name}».'],
     'volumes.trouble.drained': ['The volume is on {node}, which is drained. Its services wait until you move it.', 'El volumen está en {node}, que está en drain. Sus servicios esperan hasta que lo muevas.'],
     'volumes.state.unproven': ['check failed', 'comprobación fallida'],

@@ -9,6 +9,8 @@ import io.panal.core.model.Cluster;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
+import io.panal.core.model.Secret;
 import io.panal.core.model.Standby;
 import io.panal.core.model.Volume;
 import io.panal.core.store.Batch;
@@ -17,8 +19,13 @@ import io.panal.core.store.View;
 import io.panal.core.whatif.Consequence;
 import io.panal.core.whatif.Consequence.Kind;
 import io.panal.core.whatif.Forecast;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -119,5 +126,56 @@ class WhatIfTest {
         assertThat(ask(true).survives()).isTrue();
         assertThat(only(Kind.MEMBERS_LOST, ask(false)).effect()).contains("2 of its 3 members");
         assertThat(ask(false).survives()).isFalse();
+    }
+
+    @ParameterizedTest(name = "{0}, served on {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            /var/backups                   | other | lies in a directory of the same node
+            sftp:backup@OWNER:/srv         | other | lies on a server at the address of the same node
+            s3:http://localhost:9001/b     | other | lies on a server at the address of the same node
+            s3:http://127.0.0.1:9000/b     | owner | lies in a service whose data is on the same node
+            s3:OTHER:9000/b                | owner | lies in a service whose data is on the same node
+            s3:https://store.example.com/b | owner | lies in a service whose data is on the same node
+            s3:http://OWNER:9000/b         | other | is reached through the address of the same node
+            s3:http://127.0.0.1:9000/b     | other | panal volume restore
+            sftp://backup@OTHER:22//srv    | owner | panal volume restore
+            s3:https://example.org:9000/b  | owner | panal volume restore
+            """)
+    void nobodyAdvisesToRestoreABackupThatIsLostWithTheNode(String location, String server, String expected) {
+        SimulatedMachine owner = swarm.machines().getLast();
+        SimulatedMachine other = swarm.machines().getFirst();
+        var client = new StackClient(swarm, other);
+        String file = "RESTIC_REPOSITORY="
+                + location.replace("OWNER", owner.address()).replace("OTHER", other.address());
+        String data = Base64.getEncoder().encodeToString(file.getBytes(StandardCharsets.UTF_8));
+        user.ask(new Command.CreateSecret(
+                new Id<>("secret"), new Secret.SecretSpec("s3", Map.of(), data, Optional.empty(), Optional.empty())));
+        client.expect(
+                0,
+                "service create -d --name store -p 9000:9000 -l io.panal.https=store.example.com:9000 --mount src=objects,dst=/data --constraint node.hostname==%s minio"
+                        .formatted(server.equals("owner") ? owner : other));
+        user.ask(user.deploy(VolumeUser.spec(
+                "db",
+                "db",
+                1,
+                "\"Placement\": {\"Constraints\": [\"node.role==worker\"]}",
+                "rows,io.panal.backup.to=s3")));
+        user.ask(new Command.ChangeVolume("rows", new VolumeRequest.BackUp("run", "", false)));
+
+        List<String> advice = new ArrayList<>(List.of(client.expect(2, "node what-if " + owner)));
+        swarm.crash(owner);
+        swarm.world().advance(Duration.ofMinutes(1));
+        advice.add(user.places("db").getFirst());
+        advice.add(client.expect(1, "volume takeover -f rows"));
+        advice.add(client.expect(1, "node rm " + owner));
+        if (!expected.contains("restore")) {
+            advice.add(user.problems().stream()
+                    .filter(problem -> problem.object().name().equals("rows"))
+                    .map(Problem::cure)
+                    .toList()
+                    .toString());
+            assertThat(advice).noneMatch(text -> text.contains("volume restore"));
+        }
+        assertThat(advice).allMatch(text -> text.contains(expected));
     }
 }

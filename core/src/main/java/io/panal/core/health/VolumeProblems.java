@@ -10,6 +10,7 @@ import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.schedule.Cron;
+import io.panal.core.volume.BackupDependency;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
@@ -64,6 +65,8 @@ final class VolumeProblems {
                     "is on %s, which is down",
                     StandbyProblems.cureOfLoss(volume, seen)
                             .map("start the node; or %s"::formatted)
+                            .or(() -> BackupDependency.obstacleToRestore(volume, seen.view())
+                                    .map("start the node: %s"::formatted))
                             .orElse(
                                     "start the node; if it is lost for good, see \"Recover from a lost node\" in the manual"));
         }
@@ -91,6 +94,10 @@ final class VolumeProblems {
     }
 
     private String cureWithoutStandby() {
+        Optional<String> obstacle = BackupDependency.obstacleToRestore(volume, seen.view());
+        if (obstacle.isPresent()) {
+            return "%s; `panal volume forget %s` gives the data up".formatted(obstacle.get(), volume.name());
+        }
         return volume.backups()
                 .lastGood()
                 .map(good -> "`panal volume restore %s` returns to its backup of %s"

@@ -6,6 +6,7 @@ import io.panal.core.model.Secret;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Derives the repositories of volumes and of the swarm's state from the one file that a user keeps. A node that
@@ -50,11 +51,13 @@ public final class Repositories {
         return Base64.getEncoder().encodeToString(derived(file, pathOf(volume)).getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Whether a secret names a directory of the node that makes the backup.
-    public static boolean isDirectory(Secret secret) {
+    /// Returns the repository's location in a secret; empty if it has none.
+    static Optional<String> location(Secret secret) {
         return new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8)
                 .lines()
-                .anyMatch(line -> line.startsWith(LOCATION + "=/"));
+                .filter(line -> line.startsWith(LOCATION + "="))
+                .map(line -> line.substring(LOCATION.length() + 1).strip())
+                .reduce((_, last) -> last);
     }
 
     private static String derivedLine(String line, String path) {

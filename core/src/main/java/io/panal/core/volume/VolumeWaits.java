@@ -20,25 +20,31 @@ public final class VolumeWaits {
         }
         Optional<Node> owner = volume.owner().flatMap(view.nodes()::find);
         if (owner.isEmpty()) {
-            return Optional.of(lost(volume, "is on %s, which was removed from the swarm:"));
+            return Optional.of(lost(volume, view, "is on %s, which was removed from the swarm:"));
         }
         if (owner.get().status().state() != Node.State.READY) {
-            return Optional.of(lost(volume, "is on %s, which is down: wait for the node, or"));
+            return Optional.of(lost(volume, view, "is on %s, which is down: wait for the node, or"));
         }
         return switch (volume.condition().state()) {
             case MISSING ->
                 Optional.of(lost(
                         volume,
+                        view,
                         "is missing on %s, or has become empty: mount its disk or bring its directory back, or"));
             case REMOVING -> Optional.of("volume %s is being removed".formatted(volume.name()));
             case EXPECTED, PRESENT -> Optional.empty();
         };
     }
 
-    private static String lost(Volume volume, String what) {
+    private static String lost(Volume volume, View view, String what) {
         if (volume.standby().flatMap(Standby::copy).isPresent()) {
             return "volume %1$s %2$s start its standby with `panal volume takeover %1$s`"
                     .formatted(volume.name(), what.formatted(volume.home().hostname()));
+        }
+        Optional<String> obstacle = BackupDependency.obstacleToRestore(volume, view);
+        if (obstacle.isPresent()) {
+            return "volume %1$s %2$s give the data up with `panal volume forget %1$s`; %3$s"
+                    .formatted(volume.name(), what.formatted(volume.home().hostname()), obstacle.get());
         }
         return "volume %1$s %2$s restore a backup with `panal volume restore %1$s`, or give the data up with `panal volume forget %1$s`"
                 .formatted(volume.name(), what.formatted(volume.home().hostname()));

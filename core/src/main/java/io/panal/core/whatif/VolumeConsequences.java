@@ -11,7 +11,7 @@ import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
 import io.panal.core.text.Durations;
-import io.panal.core.volume.Repositories;
+import io.panal.core.volume.BackupDependency;
 import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.whatif.Consequence.Kind;
@@ -155,21 +155,25 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
         Optional<Duration> age = volume.backups().lastGood().map(backup -> age(backup.at()));
         if (age.isEmpty()) {
             return waiting("it has no copy, so its data is lost unless the node returns")
-                    .withCure(standby
-                            + (settings.repository().isEmpty()
-                                    ? "; back it up with the label `%s`".formatted(Label.BACKUP_TO)
-                                    : "; run `panal volume backup %s`".formatted(volume.name())));
+                    .withCure(standby + "; " + adviseBackup());
         }
-        boolean isOnNode = scenario.before()
-                .repositoryNamed(settings.repository(), volume.labels())
-                .filter(Repositories::isDirectory)
-                .isPresent();
-        return waiting("its last backup is %s old%s"
-                        .formatted(
-                                shown(age.get()),
-                                isOnNode ? ", and is lost too unless other nodes share its directory" : ""))
+        String effect = "its last backup is %s old".formatted(shown(age.get()));
+        Optional<BackupDependency> dependency = BackupDependency.of(volume, scenario.before());
+        if (dependency.isPresent()) {
+            return waiting(effect + ", but " + dependency.get().predicate()).withCure(adviseBackup() + "; " + standby);
+        }
+        return waiting(effect)
                 .withDataAge(age.get())
                 .withCure("afterwards, run `panal volume restore %s`; %s".formatted(volume.name(), standby));
+    }
+
+    private String adviseBackup() {
+        if (BackupDependency.of(volume, scenario.before()).isPresent()) {
+            return "name a repository that does not depend on this node in the label `%s`".formatted(Label.BACKUP_TO);
+        }
+        return VolumeSettings.of(volume).repository().isEmpty()
+                ? "back it up with the label `%s`".formatted(Label.BACKUP_TO)
+                : "run `panal volume backup %s`".formatted(volume.name());
     }
 
     private String explainMissingCopy() {

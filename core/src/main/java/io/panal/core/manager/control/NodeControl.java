@@ -9,6 +9,7 @@ import io.panal.core.model.Volume;
 import io.panal.core.model.Voters;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
+import io.panal.core.volume.BackupDependency;
 import java.util.List;
 import java.util.Optional;
 
@@ -133,12 +134,22 @@ final class NodeControl {
                 .sorted()
                 .toList();
         if (!command.force() && !volumes.isEmpty()) {
+            Optional<String> dependent = volumes.stream()
+                    .flatMap(name -> turn
+                            .view()
+                            .volumeNamed(name)
+                            .flatMap(volume -> BackupDependency.of(volume, turn.view()))
+                            .map(dependency -> "; the backup of %s %s".formatted(name, dependency.predicate()))
+                            .stream())
+                    .findFirst();
             return Responses.precondition(
-                    "node %s has the data of %s %s: move it with `panal volume move`, restore it elsewhere with `panal volume restore`, or use --force to lose it"
+                    "node %s has the data of %s %s: move it with `panal volume move`, %sor use --force to lose it%s"
                             .formatted(
                                     node.hostname(),
                                     volumes.size() == 1 ? "volume" : "volumes",
-                                    String.join(", ", volumes)));
+                                    String.join(", ", volumes),
+                                    dependent.isEmpty() ? "restore it elsewhere with `panal volume restore`, " : "",
+                                    dependent.orElse("")));
         }
         if (!command.force() && node.status().state() == Node.State.READY) {
             return Responses.precondition("node %s is not down and can't be removed".formatted(node.id()));

@@ -13,6 +13,7 @@ import io.panal.core.model.TaskStatus;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.text.Durations;
+import io.panal.core.volume.BackupDependency;
 import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
@@ -139,9 +140,8 @@ public final class Takeovers {
         String name = volume.name();
         Optional<StandbyGroup> group = StandbyGroup.of(volume, view);
         if (group.isEmpty()) {
-            return Optional.of(
-                    "volume %1$s has no standby: the label %2$s=60s makes one while its node is up, and `panal volume restore %1$s` returns to a backup"
-                            .formatted(name, Label.VOLUME_STANDBY));
+            return Optional.of("volume %1$s has no standby: the label %2$s=60s makes one while its node is up, and %3$s"
+                    .formatted(name, Label.VOLUME_STANDBY, adviseRestore(volume, view)));
         }
         if (!group.get().isLost(view)) {
             return Optional.of(
@@ -154,8 +154,9 @@ public final class Takeovers {
                 .flatMap(busy -> Transfers.obstacle(busy, view))
                 .or(() -> obstacle(group.get(), view)
                         .map(reason ->
-                                "the standby of volume %1$s cannot take over: %2$s. Remove that cause, wait for %3$s, or run `panal volume restore %1$s`"
-                                        .formatted(name, reason, volume.home().hostname())));
+                                "the standby of volume %1$s cannot take over: %2$s. Remove that cause, or wait for %3$s; %4$s"
+                                        .formatted(
+                                                name, reason, volume.home().hostname(), adviseRestore(volume, view))));
     }
 
     /// @param request see [Volume#takenOver]
@@ -167,5 +168,10 @@ public final class Takeovers {
         group.volumes()
                 .forEach(volume -> turn.decide(new Decision.Failover(
                         volume, volume.home().hostname(), target.hostname(), VolumeReason.NODE_DOWN, loss, by)));
+    }
+
+    private static String adviseRestore(Volume volume, View view) {
+        return BackupDependency.obstacleToRestore(volume, view)
+                .orElse("`panal volume restore %s` returns to a backup".formatted(volume.name()));
     }
 }

@@ -1,0 +1,143 @@
+package io.panal.core.volume;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.Service;
+import io.panal.core.model.Standby;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// How a volume's backup depends on the volume's own node, so that a restore fails when that node is lost.
+///
+/// Viewers read these sentences, so they quote nothing from the repository's secret.
+public enum BackupDependency {
+    DIRECTORY("lies in a directory of the same node, and is lost with it unless other nodes share that"),
+    SERVICE("lies in a service whose data is on the same node, and is lost with it"),
+    SERVER("lies on a server at the address of the same node, and is lost with it"),
+    /// The repository survives in a service elsewhere, but its secret names the lost node.
+    ADDRESS("is reached through the address of the same node, so a restore needs a secret with another address");
+
+    private static final Pattern REMOTE = Pattern.compile(
+            "(?:s3|sftp|rest):(?:https?:)?(?://)?(?:[^/]*@)?(?<host>\\[[^\\]]+]|[^:/]+)(?::(?<port>[0-9]{1,5})(?=/|$))?");
+
+    private final String predicate;
+
+    BackupDependency(String predicate) {
+        this.predicate = predicate;
+    }
+
+    /// Returns the words that continue "its backup ...".
+    public String predicate() {
+        return predicate;
+    }
+
+    /// Returns the dependency of the repository that the volume's label names; empty if the state shows none.
+    public static Optional<BackupDependency> of(Volume volume, View view) {
+        String location = view.repositoryNamed(VolumeSettings.of(volume).repository(), volume.labels())
+                .flatMap(Repositories::location)
+                .orElse("");
+        if (location.startsWith("/")) {
+            return Optional.of(DIRECTORY);
+        }
+        Matcher remote = REMOTE.matcher(location);
+        if (!remote.lookingAt() || volume.owner().isEmpty()) {
+            return Optional.empty();
+        }
+        String host = remote.group("host").replaceAll("[\\[\\]]", "").toLowerCase(Locale.ROOT);
+        int port = remote.group("port") == null ? defaultPort(location) : Integer.parseInt(remote.group("port"));
+        return ofServer(host, port, volume, view);
+    }
+
+    /// Returns why a restore is no remedy for a volume whose node is down or removed; empty if it may be one.
+    public static Optional<String> obstacleToRestore(Volume volume, View view) {
+        boolean isOwnerUp = volume.owner()
+                .flatMap(view.nodes()::find)
+                .filter(node -> node.status().state() == Node.State.READY)
+                .isPresent();
+        return isOwnerUp ? Optional.empty() : of(volume, view).map(dependency -> "its backup " + dependency.predicate);
+    }
+
+    private static int defaultPort(String location) {
+        if (location.startsWith("sftp:")) {
+            return 22;
+        }
+        return location.contains(":http://") ? 80 : 443;
+    }
+
+    private static Optional<BackupDependency> ofServer(String host, int port, Volume volume, View view) {
+        Id<Node> owner = volume.owner().orElseThrow();
+        boolean namesOwner = !isLoopback(host)
+                && (host.equalsIgnoreCase(volume.home().hostname())
+                        || view.nodes()
+                                .find(owner)
+                                .filter(node -> isNamed(node, host))
+                                .isPresent());
+        Collection<Service> servers = servicesAt(host, port, view);
+        if (servers.isEmpty()) {
+            return namesOwner || isLoopback(host) ? Optional.of(SERVER) : Optional.empty();
+        }
+        if (servers.stream().anyMatch(service -> hasDataOnlyOn(owner, service, view))) {
+            return Optional.of(SERVICE);
+        }
+        return namesOwner ? Optional.of(ADDRESS) : Optional.empty();
+    }
+
+    /// Returns the services of this swarm that respond at an address, by a published port or by a route.
+    private static Collection<Service> servicesAt(String host, int port, View view) {
+        Collection<Service> publishing = view.servicesAt(PortConfig.Protocol.TCP, port);
+        Collection<Service> routed = view.servicesClaiming(host);
+        if (publishing.isEmpty()) {
+            return routed;
+        }
+        boolean isOfSwarm = isLoopback(host)
+                || !routed.isEmpty()
+                || view.movingAddresses().stream()
+                        .anyMatch(moving -> moving.address().equals(host))
+                || view.nodes().all().stream().anyMatch(node -> isNamed(node, host));
+        return isOfSwarm ? Stream.concat(publishing.stream(), routed.stream()).toList() : List.of();
+    }
+
+    /// A service with a standby, or with members on other nodes, keeps its data.
+    private static boolean hasDataOnlyOn(Id<Node> node, Service service, View view) {
+        List<Volume> volumes = VolumeUse.all(service)
+                .filter(VolumeUse::isWritable)
+                .flatMap(use -> view.volumeNamed(use.name()).stream())
+                .toList();
+        if (!volumes.isEmpty()) {
+            return volumes.stream()
+                    .allMatch(volume -> volume.isOwnedBy(node)
+                            && volume.standby().flatMap(Standby::copy).isEmpty());
+        }
+        boolean writesToHost = service.spec().mounts().stream()
+                .anyMatch(mount -> (mount.isBind() && !mount.readOnly() && !SystemPaths.contain(mount.source()))
+                        || VolumeUse.boundData(mount).isPresent());
+        return writesToHost
+                && view.tasksOf(service.id()).stream()
+                        .filter(task -> task.pace().runningSince().isPresent())
+                        .flatMap(task -> task.nodeId().stream())
+                        .distinct()
+                        .toList()
+                        .equals(List.of(node));
+    }
+
+    private static boolean isLoopback(String host) {
+        return host.equals("localhost") || host.equals("::1") || host.startsWith("127.");
+    }
+
+    private static boolean isNamed(Node node, String host) {
+        boolean isMoving = node.addressReport().stateOf(host).isPresent();
+        return !isMoving
+                && (host.equalsIgnoreCase(node.hostname())
+                        || node.senderAddresses().contains(host));
+    }
+}
