@@ -22,6 +22,9 @@ public sealed interface HostRequirement {
     /// The `--config-only` network from which a node creates a macvlan or ipvlan network.
     record ConfigNetwork(String name) implements HostRequirement {}
 
+    /// A port with `mode: host`, which no program outside the swarm may use. The leader knows the ports of tasks.
+    record HostPort(PortConfig.Protocol protocol, int number) implements HostRequirement {}
+
     /// Names the requirement for a user. It leaves out a volume's driver options, which viewers may not see.
     default String describe() {
         return switch (this) {
@@ -33,6 +36,7 @@ public sealed interface HostRequirement {
                         ? "the requested GPUs"
                         : "the device " + String.join(" or ", request.deviceIds());
             case ConfigNetwork(String name) -> "the configuration network " + name;
+            case HostPort(var protocol, int number) -> "a free port %d/%s".formatted(number, protocol.word());
         };
     }
 
@@ -45,6 +49,7 @@ public sealed interface HostRequirement {
             case VendorDevices(var request) ->
                 "cdi " + List.of(request.driver(), request.count(), request.deviceIds(), request.capabilities());
             case ConfigNetwork(String name) -> "network " + name;
+            case HostPort(var protocol, int number) -> "port " + number + protocol.word();
         };
         return Hashes.hex(identity).substring(0, KEY_CHARACTERS);
     }

@@ -64,6 +64,11 @@ public record PortOwners(Path processes, Path tables) {
         return Optional.ofNullable(owners(protocol, sockets).get(port));
     }
 
+    /// Returns whether anybody listens on a port, without the search for its process.
+    public boolean isUsed(String protocol, int port) {
+        return sockets(protocol).containsKey(port);
+    }
+
     /// As [#find], for a port that could not be opened; "another program" if it has become free meanwhile.
     public String shown(String protocol, int port) {
         return find(protocol, port).map(Owner::shown).orElse("another program");

@@ -2,9 +2,11 @@ package io.panal.node.work;
 
 import io.panal.containers.devices.CdiDevices;
 import io.panal.containers.devices.CdiRequest;
+import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.IsolationPlan;
 import io.panal.containers.specification.HostFeatures;
 import io.panal.core.model.HostRequirement;
+import io.panal.kernel.system.PortOwners;
 import io.panal.node.host.ContainerServices;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,6 +31,10 @@ record HostRequirementProbe(ContainerServices host) {
                                     request.deviceIds(),
                                     request.capabilities(),
                                     request.options()));
+                case HostRequirement.HostPort port -> {
+                    return isUsedByTask(port)
+                            || !PortOwners.HERE.isUsed(port.protocol().word(), port.number());
+                }
                 case HostRequirement.ConfigNetwork(String name) -> {
                     return host.networks().local().list().stream()
                             .anyMatch(network ->
@@ -39,5 +45,14 @@ record HostRequirementProbe(ContainerServices host) {
         } catch (IOException | UncheckedIOException | IllegalArgumentException _) {
             return false;
         }
+    }
+
+    private boolean isUsedByTask(HostRequirement.HostPort port) {
+        return host.containers().list().stream()
+                .filter(container -> !(container.state() instanceof ContainerState.Exited))
+                .flatMap(container -> container.plan().origin().task().stream())
+                .flatMap(task -> task.ports().stream())
+                .anyMatch(published ->
+                        published.protocol() == port.protocol() && published.publishedPort() == port.number());
     }
 }

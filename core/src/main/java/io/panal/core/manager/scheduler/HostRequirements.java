@@ -6,6 +6,7 @@ import io.panal.core.model.HostRequirement;
 import io.panal.core.model.HostWishes;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
+import io.panal.core.model.PortConfig;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TaskExtensions;
@@ -21,7 +22,7 @@ import java.util.Optional;
 
 /// What a service's tasks need on their hosts. Only nodes that meet its constraints are asked for it.
 ///
-/// Nodes check nothing but what a stored service names, and only administrators may name any of it.
+/// Nodes check nothing but what a stored service names, so users can probe only what they may use.
 ///
 /// @param requirements the requirements, whose paths may contain placeholders
 /// @param templated the service, if a path contains placeholders
@@ -72,6 +73,11 @@ public record HostRequirements(
         HostWishes host = spec.extensions().ofTask().map(TaskExtensions::host).orElse(HostWishes.NONE);
         host.devices().forEach(device -> requirements.add(new HostRequirement.Device(device.pathOnHost())));
         host.deviceRequests().forEach(request -> requirements.add(new HostRequirement.VendorDevices(request)));
+        for (PortConfig port : spec.hostPorts()) {
+            if (port.publishedPort() != 0 && port.address().isEmpty()) {
+                requirements.add(new HostRequirement.HostPort(port.protocol(), port.publishedPort()));
+            }
+        }
         for (TaskSpec.NetworkTarget target : spec.desiredNetworks()) {
             Attachments.resolved(target.target(), view)
                     .filter(Network::isOfNode)
@@ -123,8 +129,10 @@ public record HostRequirements(
             case HostRequirement.BindSource(String path) -> expand(path, node).map(HostRequirement.BindSource::new);
             case HostRequirement.VolumeDirectory(String volume, String path) ->
                 expand(path, node).map(expanded -> new HostRequirement.VolumeDirectory(volume, expanded));
-            case HostRequirement.Device _, HostRequirement.VendorDevices _, HostRequirement.ConfigNetwork _ ->
-                Optional.of(requirement);
+            case HostRequirement.Device _,
+                    HostRequirement.VendorDevices _,
+                    HostRequirement.ConfigNetwork _,
+                    HostRequirement.HostPort _ -> Optional.of(requirement);
         };
     }
 
