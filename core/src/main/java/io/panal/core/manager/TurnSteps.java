@@ -77,6 +77,7 @@ final class TurnSteps {
         Agenda agenda = memory.agenda();
         Dispatcher dispatcher = memory.dispatcher();
         VolumeSteps volumes = memory.volumes();
+        turn.useUnclaimed(dispatcher.unclaimed());
         volumes.reconcile(turn, dispatcher.unclaimed());
         turn.worksForAll();
         turn.draft().changes().forEach(change -> wake(change, turn.draft().base(), turn.view(), agenda));

@@ -128,4 +128,69 @@ class HostPathsIT extends OnApplicationSwarm {
                         .lines())
                 .containsExactlyInAnyOrder("/store/older", "/store/rows/row", "/store/seed", "/store/seed/file");
     }
+
+    @Test
+    void aStandbyGoesOnlyToAHostThatHasAllThatItsTaskNeeds() throws IOException {
+        ApplicationSwarm.MACHINES.forEach(machine -> on(machine, "mknod /dev/token c 1 3"));
+        on("three", "mkdir /srv/certs");
+        swarm.panal("swarm update --allow devices");
+        deploy("""
+                services:
+                  db:
+                    <<: *idle
+                    volumes: ["db:/data", "/srv/certs:/certs:ro"]
+                    devices: ["/dev/token:/dev/token"]
+                    ports: [{target: 5432, published: 5432, mode: host}]
+                volumes: {db: {labels: {io.panal.volume.standby: 60s}}}
+                """);
+        assertThat(awaitRunning("s_db")).isEqualTo("three");
+        awaitOutput("doctor", "lacks the bind source /srv/certs");
+        awaitOutput("node what-if three", "lacks the bind source /srv/certs");
+
+        on("two", "mkdir /srv/certs");
+        awaitOutput("node what-if three", "its standby on two");
+
+        swarm.panal("service create -d --name other --constraint node.hostname==two busybox sleep 9999");
+        awaitRunning("other");
+        on(
+                "two",
+                "docker run -d --name squatter -p 5432:80 $(docker inspect -f '{{.Image}}' $(docker ps -lq)) sleep 9999");
+        awaitOutput("node what-if three", "two, which lacks a free port 5432/tcp");
+        on("two", "docker rm -f squatter; rm /dev/token");
+        awaitOutput("node what-if three", "two, which lacks the device /dev/token");
+        on("two", "rmdir /srv/certs");
+        awaitOutput("doctor", "two, which lacks the bind source /srv/certs");
+        assertThat(swarm.place().panal("one", "volume", "move", "s_db", "two").said())
+                .contains("lacks the bind source /srv/certs");
+    }
+
+    @Test
+    void aPreviousVolumeIsRemovedBesideEndedTasksAndNoRollbackReturnsToIt() throws IOException {
+        String file = "services: {db: {<<: *idle, volumes: ['%1$s:/data']}}\nvolumes: {%1$s: {}}";
+        deploy(file.formatted("old"));
+        String home = awaitRunning("s_db");
+        on("one", "docker exec s_db.1 touch /data/row");
+        deploy(file.formatted("new"));
+        awaitOutput("service inspect s_db", "update completed");
+        String task = swarm.panal("service ps -q -f desired-state=running s_db");
+        assertThat(on(home, "docker ps -aq -f volume=s_old -f status=exited")).isNotEmpty();
+
+        swarm.panal("volume rm s_old");
+
+        on(home, "test ! -e /var/lib/panal/volumes/s_old && docker inspect $(docker ps -aq) && docker system df");
+        assertThat(swarm.place().panal("one", "stack", "rollback", "s", "1").said())
+                .contains("nothing was changed", "volume s_old was removed");
+        assertThat(swarm.place().docker("one", "service", "rollback", "s_db").said())
+                .contains("volume s_old was removed");
+        assertThat(swarm.panal("service ps -q -f desired-state=running s_db")).isEqualTo(task);
+        swarm.panal("service rm s_db");
+        Eventually.asserted(
+                () -> assertThat(on(home, "docker ps -aq -f name=s_db")).isEmpty());
+    }
+
+    private void awaitOutput(String command, String expected) {
+        Eventually.asserted(
+                () -> assertThat(swarm.place().panal("one", command.split(" ")).said())
+                        .contains(expected));
+    }
 }

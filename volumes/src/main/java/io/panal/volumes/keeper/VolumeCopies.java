@@ -331,9 +331,13 @@ public final class VolumeCopies {
                         .formatted(name, next, isMoved ? "for a day" : "until it is removed"));
     }
 
-    /// @throws IOException if a container has the volume, running or not
+    /// Deletes a volume. The containers of ended tasks do not hold it: they stay for their logs, and never run again.
+    ///
+    /// @throws IOException if a task runs with the volume, or a user's container has it, running or not
     void delete(String name) throws IOException {
-        Optional<Container> user = users(name).stream().findFirst();
+        refuseRunning(name, Container::isOfTask);
+        Optional<Container> user =
+                users(name).stream().filter(container -> !container.isOfTask()).findFirst();
         if (user.isPresent()) {
             throw new IOException("container %s has volume %s on its node: remove the container"
                     .formatted(user.get().plan().name(), name));

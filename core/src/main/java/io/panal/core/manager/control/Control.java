@@ -48,7 +48,7 @@ public final class Control {
             case Command.PutUser put -> UserControl.put(put, turn);
             case Command.PutUserAuthority put -> UserControl.put(put, turn);
             case Command.RollBackStack back ->
-                ReleaseRestore.apply(back, turn, (step, trial) -> checked(step, trial, members, unclaimed));
+                ReleaseRestore.apply(back, turn, unclaimed, (step, trial) -> checked(step, trial, members, unclaimed));
             case Command.OfUser asked
             when asked.command() instanceof Command.RollBackStack back ->
                 UserControl.refusal(asked, turn, unclaimed)
@@ -56,6 +56,7 @@ public final class Control {
                         .orElseGet(() -> ReleaseRestore.apply(
                                 back,
                                 turn,
+                                unclaimed,
                                 (step, trial) ->
                                         checked(new Command.OfUser(asked.user(), step), trial, members, unclaimed)));
             case Command.OfUser asked ->

@@ -21,6 +21,8 @@ import io.panal.core.model.Stored;
 import io.panal.core.store.StackHistory;
 import io.panal.core.store.View;
 import io.panal.core.text.ImageNames;
+import io.panal.core.volume.RollbackChecks;
+import io.panal.core.volume.UnclaimedVolumes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,9 +55,13 @@ final class ReleaseRestore {
     }
 
     /// @param control carries out a command with the caller's rights
-    static Response apply(Command.RollBackStack command, Turn turn, BiFunction<Command, Turn, Response> control) {
+    static Response apply(
+            Command.RollBackStack command,
+            Turn turn,
+            UnclaimedVolumes unclaimed,
+            BiFunction<Command, Turn, Response> control) {
         var restore = new ReleaseRestore(command, turn, control);
-        Optional<Response> refusal = restore.attempt(command.release());
+        Optional<Response> refusal = restore.attempt(command.release()).or(() -> restore.refusalForVolumes(unclaimed));
         if (refusal.isPresent()) {
             String reason = "stack %s cannot return to release %d, and nothing was changed: %s"
                     .formatted(command.stack(), command.release(), reason(refusal.get()));
@@ -63,6 +69,9 @@ final class ReleaseRestore {
                     ? new Response.Denied(reason)
                     : new Response.Refused(reason);
         }
+        View before = restore.history.view();
+        restore.warnings.addAll(
+                RollbackChecks.warnings(before.servicesOfStack(command.stack()), before, restore.trial.view()));
         restore.trial.draft().changes().forEach(turn.draft()::add);
         turn.decide(new Decision.StackRollback(command.stack(), command.release()));
         new HistoryWriter(command.stack(), turn).begin(command.deployment(), command.release(), restore.history.view());
@@ -108,6 +117,13 @@ final class ReleaseRestore {
                         this::provide)
                 .or(() -> each(surplus, service -> send(new Command.RemoveService(service.id()))))
                 .or(() -> each(members, this::write));
+    }
+
+    private Optional<Response> refusalForVolumes(UnclaimedVolumes unclaimed) {
+        return trial.view().servicesOfStack(history.stack()).stream()
+                .flatMap(service -> RollbackChecks.refusal(service, history.view(), unclaimed).stream())
+                .findFirst()
+                .map(Response.Refused::new);
     }
 
     /// Repeats refused steps as long as others succeed: a service may need a port that another one releases.

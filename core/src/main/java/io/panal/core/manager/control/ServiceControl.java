@@ -21,6 +21,7 @@ import io.panal.core.model.Task;
 import io.panal.core.route.GuardChanges;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
+import io.panal.core.volume.RollbackChecks;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeWriters;
 import java.util.ArrayList;
@@ -107,7 +108,7 @@ final class ServiceControl {
             return Responses.OUT_OF_SEQUENCE;
         }
         if (command.rollback()) {
-            return rollBack(service, command, turn);
+            return rollBack(service, command, turn, unclaimed);
         }
         ServiceSpec spec = command.spec();
         Optional<Response> refusal = ServiceChecks.refusal(spec, turn.view(), turn.limits())
@@ -168,7 +169,8 @@ final class ServiceControl {
                 : Optional.of(Responses.unimplemented("service mode change is not allowed"));
     }
 
-    private static Response rollBack(Service service, Command.UpdateService command, Turn turn) {
+    private static Response rollBack(
+            Service service, Command.UpdateService command, Turn turn, UnclaimedVolumes unclaimed) {
         Optional<ServiceSpec> previous = service.previousSpec();
         if (previous.isEmpty()) {
             return Responses.precondition("service %s does not have a previous spec".formatted(service.id()));
@@ -185,16 +187,19 @@ final class ServiceControl {
                 UpdateState.ROLLBACK_STARTED, Optional.of(turn.now()), Optional.empty(), "manually requested rollback");
         Service reverted = deployed(
                 again(service.reverted(previous.get(), revision.id(), status), turn), command.deployment(), true, turn);
-        Optional<String> reason =
-                ScaleChecks.refusal(reverted, turn.view()).or(() -> VolumeWriters.refusal(reverted, turn.view()));
+        Optional<String> reason = ScaleChecks.refusal(reverted, turn.view())
+                .or(() -> VolumeWriters.refusal(reverted, turn.view()))
+                .or(() -> RollbackChecks.refusal(reverted, turn.view(), unclaimed));
         if (reason.isPresent()) {
             return Responses.invalid(reason.get());
         }
         revision.fresh().ifPresent(turn::put);
         List<String> warnings = new ArrayList<>(VolumeChecks.warnings(reverted, turn.view()));
         GuardChanges.warning(reverted.spec(), turn.view()).ifPresent(warnings::add);
+        View before = turn.view();
         turn.put(reverted);
         turn.decide(new Decision.Rollback(reverted, Decision.USER_REQUEST, "", Decision.Initiator.USER));
+        warnings.addAll(RollbackChecks.warnings(List.of(service), before, turn.view()));
         return new Response.Done(service.id().value(), 0, warnings);
     }
 

@@ -11,6 +11,7 @@ import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
+import io.panal.core.volume.RollbackChecks;
 import io.panal.core.volume.UncarriedVolumes;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeWaits;
@@ -38,6 +39,7 @@ final class VolumeChecks {
     /// Refuses a promise of backups or moves that the swarm could not keep.
     static Optional<String> refusal(Service service, View view, UnclaimedVolumes unclaimed) {
         return ofLabels(service, view)
+                .or(() -> RollbackChecks.refusalDuringRemoval(service, view))
                 .or(() -> VolumeWriters.refusal(service, view))
                 .or(() -> uncarried(service, view, unclaimed))
                 .or(() -> unknownExternal(service, view, unclaimed));

@@ -9,6 +9,7 @@ import io.panal.core.manager.volumes.Transfers;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
+import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
@@ -292,6 +293,19 @@ final class VolumeControl {
         if (!users.isEmpty()) {
             return new Response.Conflict(
                     "volume %s is in use by %s: remove the services first".formatted(volume.name(), users));
+        }
+        Optional<Task> outdated = VolumeClaims.mounting(volume, view).stream()
+                .filter(Task::isDesired)
+                .findFirst();
+        if (outdated.isPresent()) {
+            return new Response.Conflict(
+                    "volume %s is in use by a task of %s that its update has not replaced: finish that update first"
+                            .formatted(
+                                    volume.name(),
+                                    view.services()
+                                            .require(outdated.get().serviceId())
+                                            .spec()
+                                            .name()));
         }
         if (volume.transfer().isPresent()) {
             return new Response.Conflict(Transfers.obstacle(volume, view).orElseThrow());

@@ -18,6 +18,7 @@ import io.panal.core.model.TaskStatus;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import io.panal.core.traffic.ErrorGate;
+import io.panal.core.volume.RollbackChecks;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// Replaces the tasks of a service after a change of its spec, some slots at a time.
 ///
@@ -517,9 +519,13 @@ final class Updater {
 
     private void giveUp(ServiceSpec.FailureAction action, UpdateStatus status, String reason, String error) {
         boolean back = status.state() == UpdateState.ROLLBACK_STARTED;
-        if (action == ServiceSpec.FailureAction.ROLLBACK
-                && !back
-                && service.previousSpec().filter(this::isAllowed).isPresent()) {
+        Optional<Service> target = action == ServiceSpec.FailureAction.ROLLBACK && !back
+                ? service.previousSpec()
+                        .filter(this::isAllowed)
+                        .map(spec -> service.respecified(spec, service.revision()))
+                : Optional.empty();
+        Optional<String> refusal = target.flatMap(earlier -> RollbackChecks.refusal(earlier, view, turn.unclaimed()));
+        if (target.isPresent() && refusal.isEmpty()) {
             ServiceSpec previous = service.previousSpec().orElseThrow();
             Revisions.Choice choice = Revisions.forSpec(service.id(), previous, Revisions.Access.UNCHANGED, turn);
             choice.fresh().ifPresent(plan::put);
@@ -530,7 +536,7 @@ final class Updater {
                             UpdateState.ROLLBACK_STARTED,
                             Optional.of(turn.now()),
                             Optional.empty(),
-                            "update rolled back due to " + reason)));
+                            "update rolled back due to " + reason + rollbackWarnings(target.get()))));
             turn.decide(new Decision.Rollback(service, reason, error, Decision.Initiator.LEADER));
             plan.askAt(turn.now());
             return;
@@ -539,8 +545,18 @@ final class Updater {
                 back ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
                 status.startedAt(),
                 Optional.empty(),
-                "%s paused due to %s".formatted(back ? "rollback" : "update", reason))));
+                "%s paused due to %s".formatted(back ? "rollback" : "update", reason)
+                        + refusal.map("; it is not rolled back, because "::concat)
+                                .orElse(""))));
         turn.decide(new Decision.UpdatePause(service, back, reason, error));
+    }
+
+    private String rollbackWarnings(Service target) {
+        Turn trial = turn.trial();
+        trial.put(target);
+        return RollbackChecks.warnings(List.of(service), view, trial.view()).stream()
+                .map("; "::concat)
+                .collect(Collectors.joining());
     }
 
     private static String named(Task failed) {

@@ -12,6 +12,7 @@ import io.panal.core.store.Draft;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import io.panal.core.traffic.ErrorGate;
+import io.panal.core.volume.UnclaimedVolumes;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class Turn {
     private Optional<Suspect> suspect = Optional.empty();
     private Predicate<Id<Node>> isHeard = _ -> true;
     private Predicate<Id<Service>> isConcerned = _ -> true;
+    private UnclaimedVolumes unclaimed = new UnclaimedVolumes();
 
     /// Whose input the turn works on, and who is therefore blamed if it fails.
     public sealed interface Suspect {
@@ -107,6 +109,15 @@ public final class Turn {
     /// Whether the leader is in touch with a node. The state calls a dead node ready for some more seconds.
     public boolean hears(Id<Node> node) {
         return isHeard.test(node);
+    }
+
+    public void useUnclaimed(UnclaimedVolumes reported) {
+        unclaimed = reported;
+    }
+
+    /// Returns the volumes that nodes have reported beside the pinned ones; none while commands are applied.
+    public UnclaimedVolumes unclaimed() {
+        return unclaimed;
     }
 
     public ErrorGate errorGate() {
