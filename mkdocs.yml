@@ -87,6 +87,7 @@ nav:
           - reference/commands.md
           - reference/labels.md
           - reference/problems.md
+          - reference/events.md
           - reference/metrics.md
           - Compose files: reference/compose.md
           - Daemon settings: reference/daemon.md

@@ -200,7 +200,7 @@ interface Picture {
 
 interface ClusterEvent {
     at: string;
-    kind: 'fault' | 'node' | 'leader' | 'service' | 'task';
+    kind: 'fault' | 'node' | 'leader' | 'service' | 'task' | 'decision';
     subject: string;
     text: Texts;
 }

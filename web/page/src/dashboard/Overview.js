@@ -8,6 +8,7 @@ import { eventText } from '../picture/reasons.js';
 import { conditionOf } from '../picture/states.js';
 import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
+import { Decisions } from './Decisions.js';
 import { Ago } from './formats.js';
 import { Missing, Page, Section } from './Page.js';
 import { problemCards } from './Problems.js';
@@ -119,5 +120,6 @@ export function Overview({ cluster }) {
             <${Section} title=${say('dashboard.section.stacks')}><${Stacks} cluster=${cluster} /><//>
             <${Section} title=${say('picture.timeLine')}><${Events} cluster=${cluster} /><//>
         </div>
+        <${Decisions} cluster=${cluster} />
     <//>`;
 }

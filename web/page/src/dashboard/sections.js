@@ -1,5 +1,6 @@
 // The dashboard's sections, in the order of its menu.
 import { html } from '../parts/html.js';
+import { useDecisions } from '../picture/decisions.js';
 import { Picture } from '../picture/Picture.js';
 import { Routes } from '../routes/Routes.js';
 import { pagesOf } from '../secrets/pages.js';
@@ -12,7 +13,10 @@ import { ServicePage } from './ServicePage.js';
 import { Services } from './Services.js';
 
 /** @param {{ cluster: import('./Dashboard.js').Cluster }} given */
-const MapPage = ({ cluster }) => html`<${Picture} scope=${cluster.scope} live=${cluster.live} rights=${cluster.rights} link=${cluster.link} />`;
+function MapPage({ cluster }) {
+    const decisions = useDecisions(cluster.scope, cluster.picture).value;
+    return html`<${Picture} scope=${cluster.scope} live=${cluster.live} rights=${cluster.rights} link=${cluster.link} decisions=${decisions} />`;
+}
 
 /**
  * `All` is shown at `/KEY`, and `One` at `/KEY/NAME` and `/KEY/NAME/TAB`; both get `cluster`, `name` and `tab`.

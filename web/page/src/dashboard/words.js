@@ -47,6 +47,8 @@ addWords({
     'dashboard.tasksRunning': ['tasks running', 'tareas en marcha'],
     'dashboard.noStack': ['Outside a stack', 'Sin stack'],
     'dashboard.troubledOf': ['Services in trouble: {troubled} of {all}', 'Servicios con problemas: {troubled} de {all}'],
+    'dashboard.decisions': ['Time line', 'Cronología'],
+    'dashboard.decisionsPeriod': ["The leader's decisions of the last 7 days", 'Las decisiones del líder en los últimos 7 días'],
     'dashboard.noEvents': ['Nothing has happened since the dashboard began to watch.', 'No ha pasado nada desde que el panel empezó a observar.'],
 
     'dashboard.noService': ['There is no service {name}. Perhaps it was removed.', 'No existe el servicio {name}. Quizá se ha eliminado.'],

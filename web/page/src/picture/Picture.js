@@ -44,8 +44,8 @@ function Quorum({ picture, isSure }) {
     return html`<span class=${'mark ' + kind} title=${text}>${say('picture.managers', { there, managers })}<span class="unseen">. ${text}</span></span>`;
 }
 
-/** @param {{ scope: string, live: import('../live.js').Live, rights: import('../rights.js').Rights, link: (section: string, name: string) => string }} given */
-export function Picture({ scope, live, rights, link }) {
+/** @param {{ scope: string, live: import('../live.js').Live, rights: import('../rights.js').Rights, link: (section: string, name: string) => string, decisions?: import('./decisions.js').Decision[] }} given */
+export function Picture({ scope, live, rights, link, decisions = [] }) {
     const view = useMemo(() => openView(live), [live]);
     const opened = useSignal(/** @type {import('./Details.js').Opened | null} */ (null));
     const picture = view.picture.value;
@@ -81,7 +81,7 @@ export function Picture({ scope, live, rights, link }) {
             </div>
             <${Details} scope=${scope} view=${view} rights=${rights} link=${link} onOpen=${(/** @type {any} */ what) => (opened.value = what)} />
         </div>
-        <${TimeLine} live=${live} view=${view} />
+        <${TimeLine} decisions=${decisions} live=${live} view=${view} />
         ${kind === 'logs' && html`<${LogsDialog} scope=${scope} picture=${picture} of=${of} onClose=${close} />`}
         ${kind === 'shell' && html`<${TaskShell} scope=${scope} of=${of} onClose=${close} />`}
     </div>`;

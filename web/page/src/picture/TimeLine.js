@@ -5,6 +5,7 @@ import { Button } from '../parts/Button.js';
 import { useFreshness } from '../parts/Freshness.js';
 import { html } from '../parts/html.js';
 import { language, say } from '../words.js';
+import { toEvent } from './decisions.js';
 import { eventText } from './reasons.js';
 
 const SPEED = 8;
@@ -17,18 +18,19 @@ export const clock = (time) => new Date(time).toLocaleTimeString(language.value,
 /** The event that was last before a time, for who looks back. @param {ClusterEvent[]} events @param {number} time */
 const eventAt = (events, time) => events.findLast((event) => Date.parse(event.at) <= time);
 
-/** @param {{ live: import('../live.js').Live, view: import('./view.js').View }} given */
-export function TimeLine({ live, view }) {
+/** @param {{ decisions: import('./decisions.js').Decision[], live: import('../live.js').Live, view: import('./view.js').View }} given */
+export function TimeLine({ decisions, live, view }) {
     const now = useSignal(Date.now());
     const isPlaying = useSignal(false);
     const fresh = useFreshness(live);
     const pictures = live.history.value;
-    const events = live.events.value;
 
     // The server's clock may differ from this one: its newest word moves the line too.
-    const newest = Math.max(Date.parse(pictures.at(-1)?.at ?? '') || 0, Date.parse(events.at(-1)?.at ?? '') || 0, now.value);
+    const newest = Math.max(Date.parse(pictures.at(-1)?.at ?? '') || 0, Date.parse(live.events.value.at(-1)?.at ?? '') || 0, now.value);
     const oldest = Math.min(Date.parse(pictures[0]?.at ?? '') || newest, newest - SHORTEST_MS);
     const time = view.time.value;
+    const recentDecisions = decisions.filter((decision) => Date.parse(decision.Time) >= oldest).map(toEvent);
+    const events = [...live.events.value, ...recentDecisions].sort((one, other) => Date.parse(one.at) - Date.parse(other.at));
 
     useEffect(() => {
         const tick = setInterval(() => (now.value = Date.now()), 1000);
@@ -63,7 +65,7 @@ export function TimeLine({ live, view }) {
     return html`<section class="time-line" aria-label=${say('picture.timeLine')}>
         <${Button} icon=${isPlaying.value ? 'pause' : 'play'} bare small kind="quiet" label=${say(isPlaying.value ? 'picture.pause' : 'picture.play')} onClick=${play} />
         <div class="time-track">
-            ${events.map((event) => html`<i key=${event.at + event.subject + event.text.en} class=${event.kind} style=${`left: ${Math.max(0, place(event.at))}%`} />`)}
+            ${events.map((event) => html`<i key=${event.at + event.subject + event.text.en} class=${event.kind} title=${eventText(event)} style=${`left: ${Math.min(100, Math.max(0, place(event.at)))}%`} />`)}
             <input
                 type="range"
                 min=${oldest}

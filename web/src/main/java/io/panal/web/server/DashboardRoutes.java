@@ -17,11 +17,18 @@ import io.panal.web.cluster.ShownRoutes;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.logs.MergedLogs;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /// The calls of the dashboard's pages. The playground has the same ones for each session.
 record DashboardRoutes(ClusterAccess access) implements RouteGroup {
+    private static final Duration DECISIONS_PERIOD = Duration.ofDays(7);
+
+    /// Limits the decisions of each category, because an open page asks for them every few seconds.
+    private static final int CATEGORY_DECISIONS_MAX = 100;
+
     @Override
     public void add(Router router) {
         for (String method : EngineProxy.METHODS) {
@@ -33,6 +40,7 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         router.on("GET", access.path() + "/volumes", this::volumes);
         router.on("GET", access.path() + "/routes", this::routes);
         router.on("GET", access.path() + "/problems", this::problems);
+        router.on("GET", access.path() + "/decisions", this::decisions);
         router.on("GET", access.path() + "/nodes/{id}/what-if", this::whatIf);
         new StackRoutes(access).add(router);
         new UsageRoutes(access).add(router);
@@ -52,6 +60,27 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
 
     private void problems(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, ShownProblems.read(access.manager(call), access.isReader(call)));
+    }
+
+    /// Responds with the leader's decisions of the last week. Docker and earlier releases have none. A reader
+    /// gets no errors of tasks, because these may quote commands.
+    private void decisions(Call call) throws IOException {
+        RequestPath path = RequestPath.of(Operation.DECISION_LIST)
+                .with("since", Instant.now().minus(DECISIONS_PERIOD).getEpochSecond())
+                .with("limit", CATEGORY_DECISIONS_MAX);
+        DaemonAddress manager = access.manager(call);
+        boolean isReader = access.isReader(call);
+        try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
+            var decisions = engine.list(path).stream()
+                    .map(decision -> (isReader ? decision.put("Error", "") : decision).map())
+                    .toList();
+            JsonRecords.respond(call.exchange(), 200, decisions);
+        } catch (RefusedException refused) {
+            if (!refused.isNotFound()) {
+                throw refused;
+            }
+            JsonRecords.respond(call.exchange(), 200, List.of());
+        }
     }
 
     /// Docker and earlier releases do not know the question; the page then gets an empty object.

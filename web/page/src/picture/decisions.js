@@ -1,0 +1,60 @@
+// Reads the leader's decisions, which the managers keep, and puts them into words.
+import { useAnswer } from '../dashboard/answers.js';
+import { localized } from '../words.js';
+import { reasonOf } from './reasons.js';
+
+const POLL_INTERVAL_MS = 5000;
+
+/**
+ * One event of `GET /panal/events`.
+ *
+ * @typedef {object} Decision
+ * @property {string} Time
+ * @property {number} Count
+ * @property {'info' | 'warning'} Level
+ * @property {{ Type: string, Name: string }} Object
+ * @property {string} Action
+ * @property {Record<string, string>} Details
+ * @property {string} Reason
+ * @property {string} Error
+ */
+
+/** An action of a later release stays in English. @type {Record<string, string>} */
+const SPANISH_ACTIONS = {
+    down: 'caído',
+    back: 'de vuelta',
+    moved: 'traslado',
+    scaled: 'escalado',
+    rebalancing: 'reequilibrio',
+    'tasks replaced': 'tareas sustituidas',
+    'rolled back': 'revertido',
+    'update paused': 'actualización en pausa',
+    'rollback paused': 'reversión en pausa',
+    'failed over': 'conmutación por error',
+    'failover undone': 'conmutación deshecha',
+    'failover postponed': 'conmutación aplazada',
+};
+
+/**
+ * Returns the decisions of the last week, oldest first.
+ *
+ * @param {string} scope @param {Picture | null} picture
+ * @returns {import('../dashboard/answers.js').Answer<Decision[]>}
+ */
+export const useDecisions = (scope, picture) => useAnswer(picture?.reachable && picture.nodes.size ? scope + '/decisions' : null, [], POLL_INTERVAL_MS);
+
+/** @param {Decision} decision */
+export const formatAction = ({ Action, Count }) => localized({ en: Action, es: SPANISH_ACTIONS[Action] }) + (Count > 1 ? ' ×' + Count : '');
+
+/** Formats the reason, the task's error and the details. @param {Decision} decision */
+export function formatCause(decision) {
+    const details = Object.entries(decision.Details).map(([key, detail]) => key + '=' + detail);
+    const reason = localized({ en: decision.Reason, es: reasonOf(decision.Reason) });
+    return [reason, reasonOf(decision.Error), details.join(' ')].filter(Boolean).join(' · ');
+}
+
+/** Converts a decision to a mark of the map's time line. @param {Decision} decision @returns {ClusterEvent} */
+export function toEvent(decision) {
+    const text = `${decision.Object.Name} ${formatAction(decision)}: ${formatCause(decision)}`;
+    return { at: decision.Time, kind: 'decision', subject: decision.Object.Name, text: { en: text, es: text } };
+}
