@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 
 /// An Engine API over HTTP with the test's lists.
 public final class FakeEngine implements Closeable {
-    final Map<String, List<Map<String, Object>>> lists = new ConcurrentHashMap<>();
+    public final Map<String, List<Map<String, Object>>> lists = new ConcurrentHashMap<>();
     final List<String> asked = new CopyOnWriteArrayList<>();
     /// How long each list takes.
     volatile Duration delay = Duration.ZERO;
@@ -46,7 +46,7 @@ public final class FakeEngine implements Closeable {
         var router = new Router(this::respond)
                 .on("HEAD", "/_ping", call -> call.exchange().respondEmpty(200))
                 .on("GET", "/events", this::events);
-        for (String list : List.of("nodes", "services", "tasks", "networks")) {
+        for (String list : List.of("nodes", "services", "tasks", "networks", "panal/events")) {
             router.on("GET", "/" + list, call -> list(call, list));
         }
         server = new HttpServer(router, ClientLimits.standard(), Map.of("Api-Version", "1.41"));

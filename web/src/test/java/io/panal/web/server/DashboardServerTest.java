@@ -16,6 +16,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -122,6 +123,17 @@ class DashboardServerTest {
                     .isEqualTo(403);
         }
         assertThat(ask("GET", "/api/cluster/tasks/x/terminals/1").statusCode()).isEqualTo(403);
+    }
+
+    @Test
+    void aReaderSeesDecisionsWithoutTheErrorsOfTasks() throws Exception {
+        begin(false);
+        engine.lists.put("panal/events", List.of(Map.of("Action", "tasks replaced", "Error", "secret")));
+        assertThat(ask("GET", "/api/cluster/decisions").body()).contains("secret");
+        token = "reader";
+        assertThat(ask("GET", "/api/cluster/decisions").body())
+                .contains("tasks replaced")
+                .doesNotContain("secret");
     }
 
     @Test
