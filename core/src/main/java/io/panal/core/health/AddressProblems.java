@@ -147,12 +147,45 @@ final class AddressProblems {
                 .filter(node -> !state(node).error().isEmpty())
                 .map(this::failure)
                 .forEach(found::add);
+        living.stream().flatMap(this::blockedPorts).forEach(found::add);
+        // Several holders see each other's MACs.
+        if (holders.size() == 1) {
+            conflict(holders.getFirst()).ifPresent(found::add);
+        }
         if (living.size() == 1) {
             Condition single = Condition.warning(
                     Kind.NETWORKS, "a single candidate, so it is lost with " + names(living), moreCandidates(lost));
             found.add(new Fault(single.withSubject("candidates"), group, Duration.ZERO, lost));
         }
         return found;
+    }
+
+    /// Leaves port 80 out if all candidates close it, as an operator does who serves only HTTPS.
+    private Stream<Fault> blockedPorts(Node node) {
+        return state(node).blockedPorts().stream()
+                .filter(blocked -> blocked.isHttps()
+                        || !living.stream().allMatch(other -> state(other).blocks(blocked.port())))
+                .map(blocked -> {
+                    String cause = "on %s, %s".formatted(node.hostname(), blocked.describe());
+                    String remedy = "on that node, find the rule with `nft list ruleset`, and let the port pass";
+                    Condition what = holders.contains(node) && blocked.isHttps()
+                            ? Condition.critical(Kind.NETWORKS, cause, remedy)
+                            : Condition.warning(Kind.NETWORKS, cause, remedy);
+                    return new Fault(
+                            what.withSubject(node.id().value() + ":" + blocked.port()),
+                            List.of(node),
+                            Duration.ZERO,
+                            Optional.empty());
+                });
+    }
+
+    private Optional<Fault> conflict(Node holder) {
+        String remedy =
+                "that host gets some of the clients: remove the address there, and keep your DHCP server from giving it away";
+        return state(holder)
+                .describeConflict()
+                .map(cause -> Condition.critical(Kind.NETWORKS, cause, remedy).withSubject("conflict"))
+                .map(what -> new Fault(what, List.of(holder), Duration.ZERO, Optional.empty()));
     }
 
     private Fault failure(Node node) {

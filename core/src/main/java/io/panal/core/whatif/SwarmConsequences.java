@@ -119,7 +119,7 @@ final class SwarmConsequences {
                 .filter(scenario::isSurvivor)
                 .filter(node -> node.addressReport()
                         .stateOf(address.address())
-                        .filter(state -> state.error().isEmpty())
+                        .filter(state -> state.error().isEmpty() && !state.blocks(AddressReport.BlockedPort.HTTPS))
                         .isPresent())
                 .map(Node::hostname)
                 .toList();

@@ -160,7 +160,7 @@ final class FakeCluster {
                         was.transferPort()));
     }
 
-    private void describes(Id<Node> id, Node.Description description) {
+    void describes(Id<Node> id, Node.Description description) {
         sessions++;
         FakeNode next = nodes.get(id).again("session" + sessions);
         nodes.put(id, next);

@@ -3,6 +3,7 @@ package io.panal.core.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.AddressOrder;
+import io.panal.core.codec.Release;
 import io.panal.core.health.AddressStatus;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
@@ -171,5 +172,50 @@ class MovingAddressesTest {
 
         assertThat(AddressStatus.all(cluster.view).getFirst().holder()).isEqualTo("host-node1");
         assertThat(causesAfter(60)).singleElement().asString().contains("a single candidate");
+    }
+
+    private AddressReport.State blocked(boolean holds, int port) {
+        return new AddressReport.State(
+                ADDRESS,
+                state(holds).heldSince(),
+                true,
+                "",
+                List.of(new AddressReport.BlockedPort(port, "chain `in`")),
+                Optional.empty());
+    }
+
+    @Test
+    void port80IsAProblemUnlessAllCandidatesCloseIt() {
+        add(ADDRESS, "");
+        report(0, state(true));
+        report(1, blocked(false, 80));
+        assertThat(causesAfter(0))
+                .singleElement()
+                .asString()
+                .endsWith("on host-node1, the firewall's chain \"in\" blocks port 80");
+
+        report(0, blocked(true, 80));
+        assertThat(causesAfter(0)).isEmpty();
+    }
+
+    @Test
+    void besideAnOlderNodeABlockedPortIsStoredAsText() {
+        add(ADDRESS, "");
+        FakeNode old = cluster.nodes.get(new Id<Node>("node2"));
+        Node.Description current = old.description;
+        cluster.describes(
+                new Id<>("node2"),
+                new Node.Description(
+                        current.hostname(),
+                        current.platform(),
+                        current.resources(),
+                        new Node.Engine("0.3.0", Map.of(), List.of()),
+                        current.tlsInfo(),
+                        List.of()));
+        report(0, state(true));
+        report(1, blocked(false, 443));
+
+        assertThat(Release.neededBy(cluster.view.nodes().all())).isEmpty();
+        assertThat(causesAfter(11)).singleElement().asString().endsWith("blocks port 443");
     }
 }

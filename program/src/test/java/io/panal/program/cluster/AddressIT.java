@@ -216,6 +216,82 @@ class AddressIT {
         awaitTwoCandidates();
     }
 
+    private void replaceFirewall(String machine, String hook, String rules) {
+        place.inside(machine, """
+                nft 'table inet other; delete table inet other
+                table inet other { chain in { type filter hook %s priority 0; %s; }; }'""".formatted(hook, rules)).must();
+    }
+
+    private static String blocked(String machine) {
+        return "on %s, the firewall's chain in of table inet other blocks port 443".formatted(machine);
+    }
+
+    private List<String> vrrpStateChanges() {
+        return EDGES.stream()
+                .map(machine -> place.inside(machine, "stat -c %%y /run/panal/addresses/%s/state".formatted(address))
+                        .must())
+                .toList();
+    }
+
+    @Test
+    void leavesAHolderWhoseFirewallDropsPort443UnlessAllDo() {
+        String first = holder();
+        String second = other(first);
+        try {
+            replaceFirewall(first, "input", "tcp dport 443 drop");
+            awaitServedBy(second);
+            awaitProblem(blocked(first));
+            assertThat(panal("node what-if " + second).out()).contains(address + ": no other node can hold it");
+
+            List<String> changes = vrrpStateChanges();
+            replaceFirewall(second, "prerouting", "iif lo accept; ip daddr %s tcp dport 443 drop".formatted(address));
+            awaitProblem(blocked(first), blocked(second));
+            Commands.run("curl", "-fsm2", address + ":8080").must();
+
+            String allowlist = "ip saddr != %s tcp dport 443 drop".formatted(place.host());
+            replaceFirewall(second, "input", allowlist);
+            Eventually.asserted(
+                    () -> assertThat(listed()).contains(blocked(first)).doesNotContain(blocked(second)));
+            replaceFirewall(first, "input", allowlist);
+            awaitTwoCandidates();
+            awaitServedBy(second);
+            assertThat(vrrpStateChanges()).isEqualTo(changes);
+
+            replaceFirewall(second, "prerouting", "iif lo accept; tcp dport { 80, 443 } drop");
+            awaitServedBy(first);
+        } finally {
+            EDGES.forEach(machine -> place.inside(machine, "nft delete table inet other"));
+        }
+    }
+
+    /// Puts a host with an address on the link, expects `doctor` to name it, and `address add` to refuse it.
+    private void assertConflictIsFound(String ip, String prefixAndFlags) {
+        String mac = "02:00:00:00:81:06";
+        try {
+            place.inside("one", """
+                    set -e; ip netns add rival; ip link add rival link eth0 address %s netns rival type macvlan
+                    ip -n rival link set rival up; ip -n rival address add %s%s dev rival
+                    """.formatted(mac, ip, prefixAndFlags)).must();
+            awaitProblem("address %s: another host, with the MAC %s, has it too".formatted(ip, mac));
+            place.inside("one", "ip -n rival address flush to " + ip).must();
+            Eventually.asserted(() -> assertThat(listed()).containsPattern(ip + " \\w+ three,two ok"));
+
+            panal("address rm " + ip).must();
+            place.inside("one", "ip -n rival address add %s%s dev rival".formatted(ip, prefixAndFlags))
+                    .must();
+            assertThat(panal("address add " + ip + ON_EDGES).said()).contains("in use by the host with the MAC " + mac);
+        } finally {
+            place.inside("one", "ip -n rival link delete rival; ip netns delete rival");
+        }
+    }
+
+    @Test
+    void anotherHostWithTheAddressIsNamedByItsMac() {
+        String contested = place.network() + "13";
+        panal("address add " + contested + ON_EDGES).must();
+        assertConflictIsFound(contested, "/24");
+    }
+
     @Test
     void anIpv6AddressMovesBesideTheHostsOwnKeepalived() {
         String moving = "fd68::10";
@@ -245,7 +321,7 @@ class AddressIT {
         Eventually.asserted(() -> assertThat(holders(moving)).containsExactly(other(first)));
         place.inside("one", request).must();
 
-        panal("address rm " + moving).must();
+        assertConflictIsFound(moving, "/64 nodad");
         EDGES.forEach(machine -> awaitNothingLeft(machine, moving));
         assertThat(holders(foreign)).containsExactly("two");
         place.inside("two", "kill $(cat /run/keepalived.pid)").must();

@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
 ///
 /// New connections are dropped meanwhile. Their clients try again after a second, and reach the next holder.
 final class Handover {
+    static final String TABLE_PREFIX = "panal_handover_";
+
     private static final System.Logger LOG = System.getLogger(Handover.class.getName());
 
     /// A connection that outlasts this is a stream or is idle, and new clients do not wait for it.
@@ -34,7 +36,7 @@ final class Handover {
     Handover(AddressOrder order) {
         address = InetAddress.ofLiteral(order.address());
         family = order.address().contains(":") ? "ip6" : "ip";
-        table = "panal_handover_" + order.routerId();
+        table = TABLE_PREFIX + order.routerId();
     }
 
     /// Returns when the address may go.

@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.agent.AddressOrder;
 import io.panal.core.model.AddressReport;
+import io.panal.core.model.AddressReport.BlockedPort;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.netlink.Routes;
 import io.panal.kernel.system.CommandLines;
@@ -39,8 +40,18 @@ final class Keepalived {
     private static final int PING_TIMEOUT_MILLIS = 200;
     private static final int PINGS_FOR_CONTACT = 2;
 
+    /// The VRRP priority to which `watch.sh` adds a holder's bonus. `docs/decisions/addresses.md` lists them all.
+    private static final int HOLDER_PRIORITY = 250;
+
+    private static final int HOLDER_PRIORITY_WITHOUT_HTTP = 116;
+    private static final int HOLDER_PRIORITY_WITHOUT_HTTPS = 76;
+
     private final KeepalivedFiles files;
     private final InetAddress address;
+    private final FirewallWatch firewall = new FirewallWatch();
+    private final ConflictWatch conflicts;
+    private List<BlockedPort> blockedPorts = List.of();
+    private Optional<String> conflictingMac = Optional.empty();
     private Stored desired;
     private boolean isWritten;
     private Optional<ProcessHandle> watcher;
@@ -57,6 +68,7 @@ final class Keepalived {
         this.files = files;
         desired = first;
         address = InetAddress.ofLiteral(first.order().address());
+        conflicts = new ConflictWatch(address);
         watcher = ProcessHandle.allProcesses().filter(this::isWatcher).findFirst();
         HostAddresses.noteMoving(address, true);
     }
@@ -89,6 +101,7 @@ final class Keepalived {
         String name = desired.order().address();
         try {
             follow(present.stream().anyMatch(held -> held.address().equals(address)));
+            checkReachability();
             if (retry.isOver()) {
                 run((hasLeader ? 1 : 0) + (hasContact(witnesses) ? 2 : 0));
                 error = "";
@@ -105,6 +118,45 @@ final class Keepalived {
             isWritten = false;
             return new AddressReport.State(name, heldSince, false, error);
         }
+    }
+
+    private void checkReachability() {
+        AddressOrder order = desired.order();
+        List<BlockedPort> blocked = desired.hasRoutes() ? firewall.poll(order) : List.of();
+        for (BlockedPort port : blocked) {
+            if (!blockedPorts.contains(port)) {
+                LOG.log(
+                        WARNING,
+                        () -> "port blocked address=%s port=%d by=\"%s\""
+                                .formatted(order.address(), port.port(), port.chain()));
+            }
+        }
+        blockedPorts = blocked;
+        // A cloud's network may respond to ARP for every address.
+        Optional<String> mac =
+                conflicts.poll(heldSince.isPresent() && order.hook().isEmpty());
+        if (mac.isPresent() && conflictingMac.isEmpty()) {
+            LOG.log(WARNING, () -> "address conflict address=%s mac=%s".formatted(order.address(), mac.get()));
+        }
+        conflictingMac = mac;
+    }
+
+    /// Tells `watch.sh` this node's priority as a backup, and its bonus as the holder.
+    ///
+    /// A blocked port lowers both into one band, so the holder stays if all candidates are blocked alike.
+    private void renewLease(int bonus) throws IOException {
+        // Different priorities keep two candidates from taking over in the same moment.
+        List<String> group = desired.order().group();
+        int position = group.indexOf(desired.order().source());
+        int holder = HOLDER_PRIORITY;
+        int backup = 240 - position * (120 / group.size());
+        if (!blockedPorts.isEmpty()) {
+            holder = blockedPorts.stream().anyMatch(BlockedPort::isHttps)
+                    ? HOLDER_PRIORITY_WITHOUT_HTTPS
+                    : HOLDER_PRIORITY_WITHOUT_HTTP;
+            backup = holder - 1 - position * 15 / group.size();
+        }
+        files.write("lease", System.nanoTime() + " " + backup + " " + (holder - HOLDER_PRIORITY + bonus) + "\n");
     }
 
     private void follow(boolean isHeld) throws IOException {
@@ -132,10 +184,7 @@ final class Keepalived {
             files.store(desired, device());
             isWritten = true;
         }
-        // Different priorities keep two candidates from taking over in the same moment.
-        List<String> group = desired.order().group();
-        int rank = 240 - group.indexOf(desired.order().source()) * (120 / group.size());
-        files.write("lease", System.nanoTime() + " " + rank + " " + bonus + "\n");
+        renewLease(bonus);
         files.limitLog();
         if (!isRunning()) {
             kill();
@@ -204,7 +253,12 @@ final class Keepalived {
                     : "keepalived does not work: see " + files.path("log");
         }
         return new AddressReport.State(
-                desired.order().address(), heldSince, isWorking && hook.isEmpty() && reason.isEmpty(), reason);
+                desired.order().address(),
+                heldSince,
+                isWorking && hook.isEmpty() && reason.isEmpty(),
+                reason,
+                blockedPorts,
+                conflictingMac);
     }
 
     /// @param result curl's exit status and the server's status. curl's own words would quote the secret

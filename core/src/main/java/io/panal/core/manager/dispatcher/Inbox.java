@@ -2,10 +2,13 @@ package io.panal.core.manager.dispatcher;
 
 import io.panal.core.agent.Report;
 import io.panal.core.agent.VolumeReports;
+import io.panal.core.codec.Release;
 import io.panal.core.manager.ManagerEvent.Reported;
 import io.panal.core.manager.ManagerEvent.SessionOpened;
+import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.VolumeNews;
+import io.panal.core.model.AddressReport;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Cure;
 import io.panal.core.model.Id;
@@ -171,11 +174,22 @@ final class Inbox {
         turn.view().nodes().find(arrival.node()).ifPresent(node -> {
             Node registered = node.registered(arrival.description(), arrival.address())
                     .reported(arrival.report()
+                            .map(report -> makeReadableByAll(report, turn.view()))
                             .map(report -> node.actsAsManager() ? report : vetted(report, node, turn.view())));
             if (!registered.equals(node)) {
                 turn.put(registered);
             }
         });
+    }
+
+    private static Membership.Report makeReadableByAll(Membership.Report report, View view) {
+        return report.addresses()
+                .filter(addresses -> Release.neededBy(addresses)
+                        .filter(release -> !MixedReleases.isOnAllNodes(release, view))
+                        .isPresent())
+                .map(AddressReport::withFindingsAsErrors)
+                .map(report::withAddresses)
+                .orElse(report);
     }
 
     /// An administrator runs what `panal doctor` prints, so a worker writes neither its cures nor commands.

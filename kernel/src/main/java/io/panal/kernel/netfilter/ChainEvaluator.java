@@ -1,0 +1,220 @@
+package io.panal.kernel.netfilter;
+
+import io.panal.kernel.netlink.NetlinkReply.Attributes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Computes everything that the chains of one table may do with an [IncomingSyn].
+///
+/// It follows both branches of a condition that it cannot decide. Source: `linux/netfilter/nf_tables.h`.
+final class ChainEvaluator {
+    private static final int VERDICT_REGISTER = 0;
+    private static final int DROP = 0;
+    private static final int CONTINUE = -1;
+    private static final int JUMP = -3;
+    private static final int GO_TO = -4;
+    private static final int RETURN = -5;
+    private static final int EQUAL = 0;
+    private static final int NOT_EQUAL = 1;
+    private static final int LESS = 2;
+    private static final int AT_MOST = 3;
+    private static final int GREATER = 4;
+    private static final int CONNTRACK_STATE = 0;
+    private static final int FIB_ADDRESS_TYPE = 3;
+    private static final int FIB_OF_DESTINATION = 2;
+    private static final int LOCAL_ADDRESS = 2;
+
+    /// Says what becomes of the packet.
+    enum Outcome {
+        NEXT_RULE,
+        RETURNED,
+        ACCEPTED,
+        DROPPED,
+        /// It is rewritten or taken elsewhere, so later chains see another packet or none.
+        DIVERTED
+    }
+
+    private final RulesetReader reader;
+    private final IncomingSyn packet;
+    private final int conntrackState;
+    private final Map<String, Set<Outcome>> evaluated = new HashMap<>();
+
+    ChainEvaluator(RulesetReader reader, IncomingSyn packet, int conntrackState) {
+        this.reader = reader;
+        this.packet = packet;
+        this.conntrackState = conntrackState;
+    }
+
+    /// Returns the possible outcomes of a chain. Its end counts as [Outcome#RETURNED].
+    Set<Outcome> evaluateChain(String chain) throws IOException {
+        // The first entry ends a loop, which a ruleset can seem to have if it changes while it is read.
+        Set<Outcome> known = evaluated.putIfAbsent(chain, Set.of(Outcome.DIVERTED));
+        if (known != null) {
+            return known;
+        }
+        Set<Outcome> outcomes = EnumSet.of(Outcome.NEXT_RULE);
+        for (List<Attributes> rule : reader.rules(chain)) {
+            if (!outcomes.remove(Outcome.NEXT_RULE)) {
+                break;
+            }
+            outcomes.addAll(evaluateRule(rule));
+        }
+        Set<Outcome> result = replace(outcomes, Outcome.NEXT_RULE, Outcome.RETURNED);
+        evaluated.put(chain, result);
+        return result;
+    }
+
+    static Set<Outcome> replace(Set<Outcome> outcomes, Outcome previous, Outcome next) {
+        Set<Outcome> result = EnumSet.copyOf(outcomes);
+        if (result.remove(previous)) {
+            result.add(next);
+        }
+        return result;
+    }
+
+    private Set<Outcome> evaluateRule(List<Attributes> expressions) throws IOException {
+        var registers = new Registers();
+        Match match = Match.ALWAYS;
+        for (Attributes expression : expressions) {
+            String name = expression.text(1).orElse("");
+            Attributes data = expression.nested(2).orElse(Attributes.of(ByteBuffer.allocate(0)));
+            Set<Outcome> verdicts = evaluateVerdict(name, data, registers);
+            if (!verdicts.isEmpty()) {
+                Set<Outcome> outcomes = EnumSet.copyOf(verdicts);
+                if (match == Match.MAYBE) {
+                    outcomes.add(Outcome.NEXT_RULE);
+                }
+                return outcomes;
+            }
+            match = match.and(evaluateCondition(name, data, registers));
+            if (match == Match.NEVER) {
+                break;
+            }
+        }
+        return Set.of(Outcome.NEXT_RULE);
+    }
+
+    /// Returns no outcome for an expression that does not end its rule.
+    private Set<Outcome> evaluateVerdict(String name, Attributes data, Registers registers) throws IOException {
+        return switch (name) {
+            case "reject" -> Set.of(Outcome.DROPPED);
+            case "nat", "redir", "tproxy", "synproxy", "queue", "fwd", "notrack" -> Set.of(Outcome.DIVERTED);
+            case "payload" -> data.big32(1).isEmpty() ? Set.of(Outcome.DIVERTED) : Set.of();
+            case "immediate" -> number(data, 1) == VERDICT_REGISTER ? followVerdict(data) : Set.of();
+            case "lookup" -> number(data, 3) == VERDICT_REGISTER ? followVerdictMap(data, registers) : Set.of();
+            case "target" ->
+                switch (data.text(1).orElse("")) {
+                    case "REJECT" -> Set.of(Outcome.DROPPED);
+                    case "LOG", "NFLOG", "MARK", "CONNMARK", "TCPMSS", "TRACE" -> Set.of(Outcome.NEXT_RULE);
+                    default -> Set.of(Outcome.DIVERTED);
+                };
+            default -> Set.of();
+        };
+    }
+
+    /// @param holder an `immediate` expression, or an element of a verdict map
+    private Set<Outcome> followVerdict(Attributes holder) throws IOException {
+        Optional<Attributes> verdict = holder.nested(2).flatMap(data -> data.nested(2));
+        String chain = verdict.flatMap(found -> found.text(2)).orElse("");
+        return switch (verdict.flatMap(found -> found.big32(1)).orElse(CONTINUE)) {
+            case DROP -> Set.of(Outcome.DROPPED);
+            case CONTINUE -> Set.of(Outcome.NEXT_RULE);
+            case RETURN -> Set.of(Outcome.RETURNED);
+            case JUMP -> replace(evaluateChain(chain), Outcome.RETURNED, Outcome.NEXT_RULE);
+            case GO_TO -> evaluateChain(chain);
+            default -> Set.of(Outcome.ACCEPTED);
+        };
+    }
+
+    private Set<Outcome> followVerdictMap(Attributes lookup, Registers registers) throws IOException {
+        Optional<byte[]> key = readKey(lookup, registers);
+        if (key.isEmpty()) {
+            return Set.of(Outcome.ACCEPTED, Outcome.NEXT_RULE);
+        }
+        Optional<Attributes> element = reader.findElement(lookup.text(1).orElse(""), key.get());
+        return element.isEmpty() ? Set.of(Outcome.NEXT_RULE) : followVerdict(element.get());
+    }
+
+    private Optional<byte[]> readKey(Attributes lookup, Registers registers) throws IOException {
+        return reader.keyBytes(lookup.text(1).orElse("")).flatMap(length -> registers.read(number(lookup, 2), length));
+    }
+
+    private Match evaluateCondition(String name, Attributes data, Registers registers) throws IOException {
+        return switch (name) {
+            case "counter", "log" -> Match.ALWAYS;
+            case "cmp" -> compare(data, registers);
+            case "range" ->
+                registers
+                        .matchAtLeast(number(data, 1), constant(data, 3))
+                        .and(registers.matchAtMost(number(data, 1), constant(data, 4)))
+                        .invertIf(number(data, 2) == NOT_EQUAL);
+            case "lookup" -> matchSet(data, registers);
+            case "match" -> IptablesMatches.evaluate(data, packet.port(), conntrackState);
+            default -> load(name, data, registers);
+        };
+    }
+
+    private static Match compare(Attributes comparison, Registers registers) {
+        int register = number(comparison, 1);
+        int operator = number(comparison, 2);
+        byte[] operand = constant(comparison, 3);
+        return switch (operator) {
+            case EQUAL, NOT_EQUAL -> registers.matchEqual(register, operand).invertIf(operator == NOT_EQUAL);
+            case AT_MOST, GREATER -> registers.matchAtMost(register, operand).invertIf(operator == GREATER);
+            default -> registers.matchAtLeast(register, operand).invertIf(operator == LESS);
+        };
+    }
+
+    private Match matchSet(Attributes lookup, Registers registers) throws IOException {
+        Optional<byte[]> key = readKey(lookup, registers);
+        lookup.big32(3).ifPresent(registers::forgetFrom);
+        boolean isInverted = number(lookup, 5) == 1;
+        return key.isEmpty()
+                ? Match.MAYBE
+                : Match.of(reader.findElement(lookup.text(1).orElse(""), key.get())
+                                .isPresent())
+                        .invertIf(isInverted);
+    }
+
+    /// Runs an expression that fills a register. An unknown one may change any register, or end the rule.
+    private Match load(String name, Attributes data, Registers registers) {
+        Optional<int[]> content = switch (name) {
+            case "payload" -> Optional.of(packet.payload(number(data, 2), number(data, 3), number(data, 4)));
+            case "meta" -> packet.meta(number(data, 2)).map(Registers::known);
+            case "bitwise" ->
+                data.nested(4).map(_ -> registers.mask(number(data, 1), constant(data, 4), constant(data, 5)));
+            case "ct" -> number(data, 2) == CONNTRACK_STATE ? word(conntrackState) : Optional.empty();
+            case "fib" ->
+                number(data, 2) == FIB_ADDRESS_TYPE && number(data, 3) == FIB_OF_DESTINATION
+                        ? word(LOCAL_ADDRESS)
+                        : Optional.empty();
+            default -> Optional.empty();
+        };
+        Optional<Integer> destination = content.flatMap(_ -> data.big32(name.equals("bitwise") ? 2 : 1));
+        if (content.isEmpty() || destination.isEmpty()) {
+            registers.forgetFrom(Expression.FIRST);
+            return Match.MAYBE;
+        }
+        registers.store(destination.get(), content.get());
+        return Match.ALWAYS;
+    }
+
+    private static Optional<int[]> word(int number) {
+        return Optional.of(Registers.known(Expression.host32(number)));
+    }
+
+    /// Returns -1 for a missing attribute.
+    private static int number(Attributes data, int attribute) {
+        return data.big32(attribute).orElse(-1);
+    }
+
+    private static byte[] constant(Attributes data, int attribute) {
+        return data.nested(attribute).flatMap(nested -> nested.bytes(1)).orElseThrow();
+    }
+}

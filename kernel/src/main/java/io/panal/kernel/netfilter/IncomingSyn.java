@@ -1,0 +1,61 @@
+package io.panal.kernel.netfilter;
+
+import io.panal.kernel.netlink.Links;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.Optional;
+
+/// The first packet of a TCP connection from any other host.
+///
+/// @param device the interface by which it arrives
+public record IncomingSyn(Links.Link device, InetAddress destination, int port) {
+    static final int SYN_FLAG = 2;
+
+    private static final int META_ETHER_TYPE = 1;
+    private static final int META_INTERFACE_INDEX = 4;
+    private static final int META_INTERFACE_NAME = 6;
+    private static final int META_FAMILY = 15;
+    private static final int META_PROTOCOL = 16;
+    private static final int META_PACKET_TYPE = 19;
+    private static final int NETWORK_HEADER = 1;
+    private static final int TRANSPORT_HEADER = 2;
+    private static final int HEADER_BYTES_MAX = 40;
+
+    Nftables.Family family() {
+        return isIpv6() ? Nftables.Family.IPV6 : Nftables.Family.IPV4;
+    }
+
+    private boolean isIpv6() {
+        return destination instanceof Inet6Address;
+    }
+
+    /// Returns the value of an `NFT_META_…` key; empty if it is unknown.
+    Optional<byte[]> meta(int key) {
+        return switch (key) {
+            case META_ETHER_TYPE -> Optional.of(Expression.port(isIpv6() ? 0x86dd : 0x0800));
+            case META_INTERFACE_INDEX -> Optional.of(Expression.host32(device.index()));
+            case META_INTERFACE_NAME -> Optional.of(Expression.interfaceName(device.name()));
+            case META_FAMILY -> Optional.of(new byte[] {(byte) family().number()});
+            case META_PROTOCOL -> Optional.of(new byte[] {Protocol.TCP.number()});
+            case META_PACKET_TYPE -> Optional.of(new byte[1]);
+            default -> Optional.empty();
+        };
+    }
+
+    /// Returns bytes of a header, in the form that [Registers] hold.
+    int[] payload(int base, int offset, int length) {
+        int[] header = Registers.unknown(Math.max(HEADER_BYTES_MAX, offset + length));
+        if (base == NETWORK_HEADER) {
+            int[] address = Registers.known(destination.getAddress());
+            header[isIpv6() ? 6 : 9] = Protocol.TCP.number();
+            header[isIpv6() ? 8 : 12] = Registers.SOURCE;
+            System.arraycopy(address, 0, header, isIpv6() ? 24 : 16, address.length);
+        } else if (base == TRANSPORT_HEADER) {
+            header[2] = port >> 8;
+            header[3] = port & 0xff;
+            header[13] = SYN_FLAG;
+        }
+        return Arrays.copyOfRange(header, offset, offset + length);
+    }
+}

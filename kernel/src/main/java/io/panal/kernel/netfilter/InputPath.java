@@ -1,0 +1,102 @@
+package io.panal.kernel.netfilter;
+
+import io.panal.kernel.netfilter.ChainEvaluator.Outcome;
+import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.netlink.NetlinkMessage;
+import io.panal.kernel.netlink.NetlinkReply;
+import io.panal.kernel.netlink.NetlinkReply.Attributes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Finds the nf_tables chain that keeps every other host from a local TCP port. It reads rules and sends no packet.
+///
+/// Source: `linux/netfilter/nf_tables.h`.
+public final class InputPath {
+    private static final int GET_CHAIN = 4;
+    private static final int NETDEV_INGRESS = 0;
+    private static final int INET_INGRESS = 5;
+    private static final int CONNTRACK_PRIORITY = -200;
+
+    /// Lists the hooks in the order in which a packet passes them.
+    private enum Stage {
+        INGRESS,
+        PREROUTING,
+        INPUT
+    }
+
+    private record BaseChain(FilterChain.Name name, Stage stage, int priority, Outcome policy) {
+        int conntrackState() {
+            boolean isTracked = stage == Stage.INPUT || (stage == Stage.PREROUTING && priority >= CONNTRACK_PRIORITY);
+            return isTracked ? Expression.STATE_NEW : Expression.STATE_INVALID;
+        }
+    }
+
+    private InputPath() {}
+
+    /// Returns the first base chain that drops or rejects the packet whoever has sent it.
+    ///
+    /// @param isIgnored selects tables by their name
+    /// @return empty if some client may pass, also by a rule that is not understood
+    public static Optional<FilterChain.Name> findBlockingChain(
+            Netlink netlink, IncomingSyn packet, Predicate<String> isIgnored) throws IOException {
+        var request = new NetlinkMessage("list chains", Nftables.SUBSYSTEM | GET_CHAIN, 0);
+        List<BaseChain> chains = netlink.dump(request.fixed8(0).fixed8(0).fixed16(0)).stream()
+                .flatMap(reply -> parseChain(reply, packet).stream())
+                .sorted(Comparator.comparing(BaseChain::stage).thenComparingInt(BaseChain::priority))
+                .toList();
+        for (BaseChain chain : chains) {
+            var reader = new RulesetReader(
+                    netlink, chain.name().family(), chain.name().table());
+            if (isIgnored.test(reader.table()) || !reader.isActive()) {
+                continue;
+            }
+            Set<Outcome> outcomes = new ChainEvaluator(reader, packet, chain.conntrackState())
+                    .evaluateChain(chain.name().chain());
+            if (outcomes.contains(Outcome.DIVERTED)) {
+                break;
+            }
+            if (ChainEvaluator.replace(outcomes, Outcome.RETURNED, chain.policy())
+                    .equals(Set.of(Outcome.DROPPED))) {
+                return Optional.of(chain.name());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Returns empty unless the packet passes the chain's hook.
+    private static Optional<BaseChain> parseChain(NetlinkReply reply, IncomingSyn packet) {
+        Attributes chain = reply.attributes(4);
+        Optional<Attributes> hook = chain.nested(4);
+        Optional<Nftables.Family> family = Stream.of(Nftables.Family.INET, Nftables.Family.NETDEV, packet.family())
+                .filter(candidate -> candidate.number() == reply.body().get(0))
+                .findFirst();
+        if (hook.isEmpty() || family.isEmpty()) {
+            return Optional.empty();
+        }
+        var name = new FilterChain.Name(
+                family.get(), chain.text(1).orElse(""), chain.text(3).orElse(""), false);
+        int priority = hook.get().big32(2).orElse(0);
+        Outcome policy = chain.big32(5).equals(Optional.of(0)) ? Outcome.DROPPED : Outcome.ACCEPTED;
+        return parseStage(family.get(), hook.get(), packet.device().name())
+                .map(stage -> new BaseChain(name, stage, priority, policy));
+    }
+
+    private static Optional<Stage> parseStage(Nftables.Family family, Attributes hook, String device) {
+        int number = hook.big32(1).orElse(-1);
+        if (family == Nftables.Family.NETDEV || number == INET_INGRESS) {
+            boolean isIngress = number == NETDEV_INGRESS || number == INET_INGRESS;
+            boolean isOnDevice = hook.list(4).contains(StandardCharsets.UTF_8.encode(device + "\0"));
+            return isIngress && isOnDevice ? Optional.of(Stage.INGRESS) : Optional.empty();
+        }
+        if (number == Nftables.Hook.PREROUTING.number()) {
+            return Optional.of(Stage.PREROUTING);
+        }
+        return number == Nftables.Hook.INPUT.number() ? Optional.of(Stage.INPUT) : Optional.empty();
+    }
+}

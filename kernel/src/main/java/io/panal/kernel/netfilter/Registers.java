@@ -1,0 +1,95 @@
+package io.panal.kernel.netfilter;
+
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/// Models the registers of an nf_tables rule for a packet that is only partly known.
+///
+/// Each cell holds a byte from 0 to 255, or a negative marker.
+final class Registers {
+    /// Marks the first byte of the client's address, which may be any but a loopback address.
+    static final int SOURCE = -2;
+
+    private static final int UNKNOWN = -1;
+    private static final int BYTES = 80;
+    private static final int WIDE_BYTES = 16;
+    private static final byte LOOPBACK4 = 127;
+    private static final InetAddress LOOPBACK6 = InetAddress.ofLiteral("::1");
+
+    private final int[] cells = unknown(BYTES);
+
+    static int[] unknown(int length) {
+        return IntStream.range(0, length).map(_ -> UNKNOWN).toArray();
+    }
+
+    static int[] known(byte[] bytes) {
+        return IntStream.range(0, bytes.length).map(at -> bytes[at] & 0xff).toArray();
+    }
+
+    /// Registers 1 to 4 have 16 bytes, and overlap those of four bytes that begin with [Expression#FIRST].
+    private static int offset(int register) {
+        return register < Expression.FIRST ? WIDE_BYTES * register : WIDE_BYTES + 4 * (register - Expression.FIRST);
+    }
+
+    /// Stores a value, padded with zeros to whole registers.
+    void store(int register, int[] content) {
+        int[] padded = Arrays.copyOf(content, (content.length + 3) & ~3);
+        System.arraycopy(padded, 0, cells, offset(register), padded.length);
+    }
+
+    /// Marks a register and all later ones as unknown.
+    void forgetFrom(int register) {
+        Arrays.fill(cells, offset(register), BYTES, UNKNOWN);
+    }
+
+    /// Returns a register's bytes; empty unless all are known.
+    Optional<byte[]> read(int register, int length) {
+        byte[] bytes = new byte[length];
+        for (int at = 0; at < length; at++) {
+            int cell = cells[offset(register) + at];
+            if (cell < 0) {
+                return Optional.empty();
+            }
+            bytes[at] = (byte) cell;
+        }
+        return Optional.of(bytes);
+    }
+
+    /// Computes `(register & mask) ^ toggled`.
+    int[] mask(int register, byte[] mask, byte[] toggled) {
+        int[] result = unknown(mask.length);
+        for (int at = 0; at < mask.length; at++) {
+            int cell = cells[offset(register) + at];
+            if (cell >= 0 || mask[at] == 0) {
+                result[at] = ((cell & mask[at]) ^ toggled[at]) & 0xff;
+            } else if (mask[at] == -1 && toggled[at] == 0) {
+                result[at] = cell;
+            }
+        }
+        return result;
+    }
+
+    Match matchEqual(int register, byte[] expected) {
+        boolean isLoopback = expected[0] == LOOPBACK4 || Arrays.equals(expected, LOOPBACK6.getAddress());
+        Match match = Match.of(!(isLoopback && cells[offset(register)] == SOURCE));
+        for (int at = 0; at < expected.length; at++) {
+            int cell = cells[offset(register) + at];
+            match = match.and(cell < 0 ? Match.MAYBE : Match.of(cell == (expected[at] & 0xff)));
+        }
+        return match;
+    }
+
+    Match matchAtLeast(int register, byte[] bound) {
+        return read(register, bound.length)
+                .map(bytes -> Match.of(Arrays.compareUnsigned(bytes, bound) >= 0))
+                .orElse(Match.MAYBE);
+    }
+
+    Match matchAtMost(int register, byte[] bound) {
+        return read(register, bound.length)
+                .map(bytes -> Match.of(Arrays.compareUnsigned(bytes, bound) <= 0))
+                .orElse(Match.MAYBE);
+    }
+}

@@ -1,0 +1,71 @@
+package io.panal.kernel.netfilter;
+
+import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.netlink.NetlinkMessage;
+import io.panal.kernel.netlink.NetlinkReply;
+import io.panal.kernel.netlink.NetlinkReply.Attributes;
+import io.panal.kernel.system.KernelException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// Reads the rules and set elements of one nf_tables table on demand, so that a large blocklist costs nothing.
+///
+/// Source: `linux/netfilter/nf_tables.h`.
+record RulesetReader(Netlink netlink, Nftables.Family family, String table) {
+    private static final int GET_TABLE = 1;
+    private static final int GET_RULE = 7;
+    private static final int GET_SET = 10;
+    private static final int GET_ELEMENT = 13;
+    private static final int DORMANT = 1;
+    private static final int CATCH_ALL = 2;
+
+    boolean isActive() throws IOException {
+        return first(request(GET_TABLE))
+                .flatMap(found -> found.big32(2))
+                .filter(flags -> (flags & DORMANT) == 0)
+                .isPresent();
+    }
+
+    /// Returns the expressions of each rule of a chain.
+    List<List<Attributes>> rules(String chain) throws IOException {
+        return netlink.dump(request(GET_RULE).text(2, chain)).stream()
+                .map(reply ->
+                        reply.attributes(4).list(4).stream().map(Attributes::of).toList())
+                .toList();
+    }
+
+    Optional<Integer> keyBytes(String set) throws IOException {
+        return first(request(GET_SET).text(2, set)).flatMap(found -> found.big32(5));
+    }
+
+    /// Returns the element that matches a key: the key itself, its interval, or `*`.
+    Optional<Attributes> findElement(String set, byte[] key) throws IOException {
+        Optional<Attributes> found =
+                first(elementRequest(set, element -> element.nested(1, data -> data.bytes(1, key))));
+        if (found.isEmpty()) {
+            // Kernels before 5.13 do not know the flag.
+            found = first(elementRequest(set, element -> element.big32(3, CATCH_ALL))
+                    .accepting(KernelException.ENOENT, KernelException.EINVAL));
+        }
+        return found.flatMap(reply -> reply.nested(3)).flatMap(list -> list.nested(1));
+    }
+
+    private NetlinkMessage elementRequest(String set, NetlinkMessage.Part element) {
+        return request(GET_ELEMENT).text(2, set).nested(3, list -> list.nested(1, element));
+    }
+
+    private NetlinkMessage request(int type) {
+        return new NetlinkMessage("read table " + table, Nftables.SUBSYSTEM | type, 0)
+                .fixed8(family.number())
+                .fixed8(0)
+                .fixed16(0)
+                .text(1, table)
+                .accepting(KernelException.ENOENT);
+    }
+
+    private Optional<Attributes> first(NetlinkMessage request) throws IOException {
+        List<NetlinkReply> replies = netlink.ask(request);
+        return replies.stream().findFirst().map(reply -> reply.attributes(4));
+    }
+}

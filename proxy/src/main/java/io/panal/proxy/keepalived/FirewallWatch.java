@@ -1,0 +1,94 @@
+package io.panal.proxy.keepalived;
+
+import io.panal.core.agent.AddressOrder;
+import io.panal.core.model.AddressReport.BlockedPort;
+import io.panal.kernel.netfilter.FilterChain;
+import io.panal.kernel.netfilter.IncomingSyn;
+import io.panal.kernel.netfilter.InputPath;
+import io.panal.kernel.netfilter.Nftables;
+import io.panal.kernel.netlink.Links;
+import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.netlink.Routes;
+import io.panal.kernel.time.Deadline;
+import io.panal.network.dataplane.HostAddresses;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Finds the proxy's ports that this host's firewall closes to all clients of a moving address.
+///
+/// The result does not depend on who holds the address, so a move cannot cause the next one.
+final class FirewallWatch {
+    private static final System.Logger LOG = System.getLogger(FirewallWatch.class.getName());
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private Deadline nextCheck = Deadline.after(Duration.ZERO);
+
+    /// The generation of nf_tables in which all ports were open; it need not be read again.
+    private Optional<Integer> openGeneration = Optional.empty();
+
+    private Optional<List<BlockedPort>> lastResult = Optional.empty();
+    private List<BlockedPort> confirmed = List.of();
+    private boolean hasFailed;
+
+    /// Returns what two checks in a row have found, because a firewall drops everything while it reloads.
+    List<BlockedPort> poll(AddressOrder order) {
+        if (!nextCheck.isOver()) {
+            return confirmed;
+        }
+        nextCheck = Deadline.after(CHECK_INTERVAL);
+        try (Netlink netfilter = Netlink.netfilterHere()) {
+            Optional<Integer> generation = Optional.of(Nftables.generation(netfilter));
+            List<BlockedPort> result =
+                    generation.equals(openGeneration) ? List.of() : findBlockedPorts(netfilter, order);
+            openGeneration = result.isEmpty() ? generation : Optional.empty();
+            // The first result counts at once, or a blocked node would claim the address at each start.
+            confirmed = result.equals(lastResult.orElse(result)) ? result : confirmed;
+            lastResult = Optional.of(result);
+            hasFailed = false;
+        } catch (IOException failure) {
+            LOG.log(
+                    hasFailed ? Level.DEBUG : Level.WARNING,
+                    () -> "could not read the firewall address=%s reason=%s"
+                            .formatted(order.address(), failure.getMessage()));
+            hasFailed = true;
+        }
+        return confirmed;
+    }
+
+    private static List<BlockedPort> findBlockedPorts(Netlink netfilter, AddressOrder order) throws IOException {
+        List<Links.Link> devices = findClientDevices(order);
+        List<BlockedPort> blocked = new ArrayList<>();
+        for (int port : List.of(BlockedPort.HTTPS, BlockedPort.HTTP)) {
+            List<FilterChain.Name> chains = new ArrayList<>();
+            for (Links.Link device : devices) {
+                var packet = new IncomingSyn(device, InetAddress.ofLiteral(order.address()), port);
+                InputPath.findBlockingChain(netfilter, packet, table -> table.startsWith(Handover.TABLE_PREFIX))
+                        .ifPresent(chains::add);
+            }
+            if (!chains.isEmpty() && chains.size() == devices.size()) {
+                blocked.add(new BlockedPort(port, chains.getFirst().shown()));
+            }
+        }
+        return blocked;
+    }
+
+    /// Returns the interfaces by which clients may arrive. A provider may route the address to any of them.
+    private static List<Links.Link> findClientDevices(AddressOrder order) throws IOException {
+        InetAddress source = InetAddress.ofLiteral(order.source());
+        List<Links.Link> devices = new ArrayList<>();
+        try (Netlink route = Netlink.routeHere()) {
+            for (Routes.LinkAddress held : HostAddresses.outer(route)) {
+                if (held.address().equals(source)
+                        || (order.hook().isPresent() && !held.address().isLoopbackAddress())) {
+                    Links.find(route, held.link()).ifPresent(devices::add);
+                }
+            }
+        }
+        return devices.stream().distinct().toList();
+    }
+}
