@@ -54,7 +54,7 @@ public final class Routes {
             return claim.refused("the secret with Traefik's files is lost: run `panal route settings --traefik-file`");
         }
         return Release.neededBy(claim.routes())
-                .filter(needed -> view.nodes().all().stream().anyMatch(node -> Release.isOlder(node.release(), needed)))
+                .filter(view::hasNodeOlderThan)
                 .map(needed -> claim.refused("its middlewares need Panal %s on all nodes".formatted(needed)))
                 .orElse(claim);
     }

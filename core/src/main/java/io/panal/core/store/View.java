@@ -1,5 +1,6 @@
 package io.panal.core.store;
 
+import io.panal.core.codec.Release;
 import io.panal.core.decision.DecisionHistory;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
@@ -234,6 +235,11 @@ public final class View {
     /// The addresses in use.
     public Leases leases() {
         return tallies.leases();
+    }
+
+    /// Returns whether a node could not read what only this release and later ones write.
+    public boolean hasNodeOlderThan(String release) {
+        return nodes().all().stream().anyMatch(node -> Release.isOlder(node.release(), release));
     }
 
     /// The tasks and reserved resources of each node.

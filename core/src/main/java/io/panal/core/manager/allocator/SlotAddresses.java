@@ -1,6 +1,5 @@
 package io.panal.core.manager.allocator;
 
-import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -86,9 +85,8 @@ public final class SlotAddresses {
             }
         }
         addresses.removeIf(reserved -> !isUsable(reserved, volume, view));
-        boolean isUnreadable = volume.addresses().isEmpty()
-                && !addresses.isEmpty()
-                && !MixedReleases.isOnAllNodes(SlotAddress.RELEASE, view);
+        boolean isUnreadable =
+                volume.addresses().isEmpty() && !addresses.isEmpty() && view.hasNodeOlderThan(SlotAddress.RELEASE);
         return isUnreadable ? volume : volume.withAddresses(addresses);
     }
 

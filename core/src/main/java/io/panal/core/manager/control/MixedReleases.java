@@ -38,11 +38,6 @@ public final class MixedReleases {
                                         .formatted(needed, name(old), old.release()))));
     }
 
-    /// Returns whether the leader may store, without a command, what only this release and later ones can read.
-    public static boolean isOnAllNodes(String release, View view) {
-        return view.nodes().all().stream().noneMatch(node -> Release.isOlder(node.release(), release));
-    }
-
     /// The command in a form that a leader of release 0.2.0 carries out without a loss.
     public static Command compatible(Command command, View view) {
         if (command instanceof Command.UpdateCluster update && view.cluster().isPresent()) {

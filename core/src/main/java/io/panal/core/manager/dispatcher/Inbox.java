@@ -5,7 +5,6 @@ import io.panal.core.agent.VolumeReports;
 import io.panal.core.codec.Release;
 import io.panal.core.manager.ManagerEvent.Reported;
 import io.panal.core.manager.ManagerEvent.SessionOpened;
-import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.VolumeNews;
 import io.panal.core.model.AddressReport;
@@ -185,7 +184,7 @@ final class Inbox {
     private static Membership.Report makeReadableByAll(Membership.Report report, View view) {
         return report.addresses()
                 .filter(addresses -> Release.neededBy(addresses)
-                        .filter(release -> !MixedReleases.isOnAllNodes(release, view))
+                        .filter(view::hasNodeOlderThan)
                         .isPresent())
                 .map(AddressReport::withFindingsAsErrors)
                 .map(report::withAddresses)
