@@ -38,6 +38,13 @@ final class HostChecks {
         String place = host.has(data) ? data : "/";
         List<Finding> findings = new ArrayList<>();
         String clean = "run docker system prune, or use a larger disk for " + data;
+        String options =
+                host.run("findmnt", "-n", "-o", "FS-OPTIONS", "-T", place).out().strip();
+        if (host.has(data) && options.matches("(.*,)?(ro|emergency_ro|shutdown)(,.*)?")) {
+            findings.add(new Finding(
+                    "the disk of %s takes no writes, so the daemon cannot start".formatted(data),
+                    "dmesg says why; repair the file system"));
+        }
         int room = used(host.run("df", "-P", place));
         if (room > 100 - LEAST_FREE) {
             findings.add(new Finding("the disk of %s is %d %% full".formatted(data, room), clean));

@@ -1,5 +1,6 @@
 package io.panal.consensus.log;
 
+import io.panal.kernel.system.WriteProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +27,14 @@ public record DiskRoom(Path directory) {
         return lessThan(FREE_BYTES_AGAIN);
     }
 
+    /// Returns a sentence for a user if the disk refuses writes although it has room. Blocks on a frozen disk.
+    public Optional<String> findWriteFailure() {
+        return WriteProbe.findFailure(directory)
+                .map(reason -> "the disk of %s takes no writes: %s".formatted(directory, reason));
+    }
+
     void refuseShortage() throws DiskFullException {
-        Optional<String> full = shortage();
+        Optional<String> full = findWriteFailure().or(this::shortage);
         if (full.isPresent()) {
             throw new DiskFullException(full.get());
         }

@@ -39,6 +39,7 @@ final class MemberWatch implements MemberEvents {
     private boolean broken;
     private boolean wasMember;
     private volatile boolean gone;
+    private volatile boolean hasFailedDisk;
     private Optional<String> leader = Optional.empty();
     private List<Member> members = List.of();
     private @Nullable Stopwatch missing;
@@ -178,9 +179,14 @@ final class MemberWatch implements MemberEvents {
 
     @Override
     public void broken(String reason) {
-        if (stop()) {
-            listener.failed(reason);
+        if (!stop()) {
+            return;
         }
+        // No daemon can start on such a disk. This one stays, to report the disk and to hand its volumes over.
+        Optional<String> diskFailure = room.findWriteFailure();
+        diskFailure.ifPresentOrElse(listener::halted, () -> listener.failed(reason));
+        hasFailedDisk = diskFailure.isPresent();
+        LockSupport.unpark(watch);
     }
 
     /// @return false if it had already stopped
@@ -210,6 +216,10 @@ final class MemberWatch implements MemberEvents {
 
     private void checkOnce() {
         consensus.threads().failure().ifPresent(this::broken);
+        if (hasFailedDisk) {
+            consensus.close();
+            return;
+        }
         Optional<String> full = ++checks % CHECKS_PER_DISK_CHECK == 0 ? room.shortage() : Optional.empty();
         if (full.isPresent()) {
             halt(full.get());

@@ -371,6 +371,11 @@ public final class FileHandle implements Closeable {
         }
     }
 
+    /// Opens a path that no untrusted party controls, and returns a descriptor that the caller closes.
+    static int openTrusted(Path path, long flags) throws KernelException {
+        return open(AT_FDCWD, bytes(path), flags | O_RDONLY_CLOEXEC, 0);
+    }
+
     private static int open(int directory, byte[] path, long flags, long resolve) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             String asked = "open " + new String(path, UTF_8);

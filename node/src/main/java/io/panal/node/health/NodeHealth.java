@@ -234,7 +234,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
             return List.of(Condition.critical(
                     Kind.MEMBERSHIP,
                     "this manager has no vote: " + halt.get().reason(),
-                    "free that disk; the manager then goes on by itself"));
+                    "free or repair that disk; the manager then goes on by itself"));
         }
         Optional<String> reason = switch (membership.state()) {
             case "error", "locked" -> Optional.of(membership.error());

@@ -10,6 +10,7 @@ import java.io.IOException;
 /// @param alone whether the state is loaded and there is no other manager, so that no newer state can exist
 public record Halt(Cause cause, String reason, boolean alone) {
     public enum Cause {
+        /// The disk is full, or takes no writes for another reason.
         FULL_DISK,
         DAMAGE,
         /// Such as a port in use.

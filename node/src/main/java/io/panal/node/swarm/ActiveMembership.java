@@ -87,7 +87,7 @@ final class ActiveMembership implements AutoCloseable {
                 !details.managers().equals(heard.managers()),
                 Files.exists(files.log()),
                 Consensus.nameOf(files.log()),
-                new DiskRoom(files.log()).shortageAfterOne().isEmpty());
+                canWriteLog());
         return new NodeFacts(
                 heard.orders(),
                 heard.generation(),
@@ -96,6 +96,13 @@ final class ActiveMembership implements AutoCloseable {
                 keys.facts(heard.trust(), cluster().isPresent()),
                 disk,
                 manager.map(ManagerRole::condition).orElse(NodeFacts.Member.CLOSED));
+    }
+
+    private boolean canWriteLog() {
+        var disk = new DiskRoom(files.log());
+        boolean isHalted = manager.flatMap(ManagerRole::halt).isPresent();
+        return disk.shortageAfterOne().isEmpty()
+                && !(isHalted && disk.findWriteFailure().isPresent());
     }
 
     private Optional<HostAddress> currentAddress() throws IOException {
