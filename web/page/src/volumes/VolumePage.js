@@ -45,6 +45,7 @@ function Pinned({ cluster, volume }) {
     const facts = [
         [say('volumes.node'), nodeLink(cluster, volume)],
         [say('volumes.standby'), standbyOf(cluster, volume)],
+        [say('volumes.lacks'), volume.standby && volume.standby.lossSeconds >= 0 && say(volume.standby.lossSeconds ? 'volumes.lacksSome' : 'volumes.lacksNone', { seconds: volume.standby.lossSeconds })],
         [say('volumes.atLoss'), volume.standby && say(volume.standby.isAutomatic ? 'volumes.lossAuto' : 'volumes.lossManual')],
         [say('volumes.size'), volume.size > 0 && size(volume.size)],
         [say('volumes.usedBy'), serviceLinks(cluster, volume.services)],

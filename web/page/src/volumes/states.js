@@ -6,7 +6,7 @@
  *   name: string, stack: string, node: string, hostname: string, state: string, notice: string, size: number, createdAt: string, services: string[],
  *   moves: { atDrain: boolean, current: { kind: string, hostname: string, phase: string, done: number, total: number } | null, last: Outcome | null },
  *   backups: { repository: string, schedule: string, keep: string, isRunning: boolean, nextAt: string, dueAt: string, last: Outcome | null, lastGood: Outcome | null, lastCheck: Outcome | null, lastGoodCheck: Outcome | null },
- *   standby: { node: string, hostname: string, copiedAt: string, intervalSeconds: number, isAutomatic: boolean, isFit: boolean, takeoverEpoch: number, trouble: string } | null,
+ *   standby: { node: string, hostname: string, copiedAt: string, lossSeconds: number, intervalSeconds: number, isAutomatic: boolean, isFit: boolean, takeoverEpoch: number, trouble: string } | null,
  * }} Volume
  */
 /** @typedef {{ what: string, kind: 'bad' | 'warn', reason: string }} Trouble */
@@ -30,7 +30,7 @@ export function troublesOf({ state, node, moves, backups, standby }, picture, no
     const isLate = standby && Date.parse(standby.copiedAt) + 1000 * (standby.intervalSeconds + Math.max(standby.intervalSeconds, 30)) < now;
     /** @type {[holds: unknown, what: string, kind: Trouble['kind'], reason?: string][]} */
     const all = [
-        [LOST.includes(state), standby?.takeoverEpoch ? 'takeover' : state, 'bad'],
+        [LOST.includes(state) || Boolean(standby?.takeoverEpoch), standby?.takeoverEpoch ? 'takeover' : state, 'bad'],
         [state === 'ready' && standby && !standby.isFit, 'standbyUnfit', 'warn', standby?.trouble],
         [state === 'ready' && standby?.isFit && isLate, 'standbyLate', 'warn', standby?.trouble],
         [backups.last?.result === 'failed', 'backupFailed', 'bad', backups.last?.text],

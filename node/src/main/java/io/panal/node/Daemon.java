@@ -259,7 +259,12 @@ public final class Daemon {
             var backups = new VolumeBackups(
                     opened.containers(), volumes.root().resolve(".backups"), restic, VolumeBackups.SILENCE_LIMIT);
             backups.recover();
-            var keeping = new KeptVolumes(volumes, containers, shared, taskImages);
+            var keeping = new KeptVolumes(
+                    volumes,
+                    containers,
+                    shared,
+                    taskImages,
+                    options.directories().run());
             var docker = new DockerHost(options.directories().run(), System.getenv());
             var carrier = new Carrier(volumes, docker, keeping::refuseRunning);
             var usage = new UsageRecorder(opened.containers());
@@ -363,7 +368,7 @@ public final class Daemon {
                     ContainerShutdown.handOver(opened.containers(), systemd::stopsWithin);
                     node.announceShutdown();
                 } else {
-                    node.announceRestart();
+                    node.announceRestart(broken.get().isPresent());
                 }
             } finally {
                 swarm.set(Optional.empty());

@@ -6,9 +6,11 @@ import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.Downward;
 import io.panal.core.agent.HostChecklist;
+import io.panal.core.agent.NodeLeases;
 import io.panal.core.agent.Upward;
 import io.panal.core.fence.Fences;
 import io.panal.core.fence.LeaseRequest;
+import io.panal.core.model.Condition;
 import io.panal.core.model.HostCheckResults;
 import io.panal.core.model.HostRequirement;
 import io.panal.core.model.Membership;
@@ -26,6 +28,7 @@ import java.util.function.Supplier;
 /// A machine's part that runs tasks: its agent, its containers, and its connection to the leader.
 final class SimulatedAgent {
     private static final Duration FIRST_BEAT = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
 
     private final World world;
@@ -47,6 +50,11 @@ final class SimulatedAgent {
     private Optional<List<Runnable>> backlog = Optional.empty();
 
     private boolean isRenewing;
+
+    /// The announcement of a stop, which each new session repeats.
+    private Optional<Upward> lastWord = Optional.empty();
+
+    private boolean isReleased;
     private long wakings;
     private Duration skew = Duration.ZERO;
 
@@ -91,11 +99,36 @@ final class SimulatedAgent {
 
     /// Tells the leader if the report is new.
     void report(Optional<Membership.LogId> log, String managerAddress) {
-        var next = new Membership.Report(machine.name(), Optional.empty(), log, managerAddress, "");
-        if (!next.equals(report)) {
+        var next = new Membership.Report(machine.name(), Optional.empty(), log, managerAddress, "")
+                .withConditions(report.conditions());
+        if (!next.equals(report) && lastWord.isEmpty()) {
             report = next;
             link.ifPresent(open -> open.up(new Upward.OfMembership(next.withHostChecks(hostChecks))));
         }
+    }
+
+    /// Tells the leader what the host's checks have found.
+    void reportConditions(List<Condition> conditions) {
+        report = report.withConditions(conditions);
+        link.ifPresent(open -> open.up(new Upward.OfMembership(report.withHostChecks(hostChecks))));
+    }
+
+    /// Announces a stop, and runs the world until the leader has confirmed it, as long as the daemon would wait.
+    ///
+    /// @return whether the leader has confirmed it
+    boolean announceStop(Upward announcement) {
+        lastWord = Optional.of(announcement);
+        link.ifPresent(open -> open.up(announcement));
+        if (!world.until(() -> isReleased, STOP_TIMEOUT)) {
+            return false;
+        }
+        if (announcement instanceof Upward.Pausing) {
+            NodeLeases leases = containers.fence().leases();
+            leases.beginStop(machine.uptime());
+            requestLeases();
+            boolean _ = world.until(leases::isReadyToStop, STOP_TIMEOUT);
+        }
+        return true;
     }
 
     /// Compares the state with the host's containers, then looks for a manager.
@@ -111,6 +144,8 @@ final class SimulatedAgent {
         isRenewing = false;
         checklist = HostChecklist.NONE;
         hostChecks = HostCheckResults.NONE;
+        lastWord = Optional.empty();
+        isReleased = false;
         agent = new Agent();
         link.ifPresent(Link::cut);
         link = Optional.empty();
@@ -131,6 +166,10 @@ final class SimulatedAgent {
                 waiting.forEach(Runnable::run);
             }
         });
+    }
+
+    boolean isHung() {
+        return backlog.isPresent();
     }
 
     private void unlessHung(Runnable deed) {
@@ -177,6 +216,7 @@ final class SimulatedAgent {
         Link opened = new Link(world, network, this, manager);
         link = Optional.of(opened);
         opened.up(new Upward.Hello(description(), machine.address(), report.withHostChecks(hostChecks)));
+        lastWord.ifPresent(opened::up);
         beat(opened);
     }
 
@@ -198,7 +238,7 @@ final class SimulatedAgent {
                     !(requirement instanceof HostRequirement.BindSource(String path)) || machine.hasPath(path));
         }
         HostCheckResults next = checklist.report(isMet);
-        if (!next.equals(hostChecks)) {
+        if (!next.equals(hostChecks) && lastWord.isEmpty()) {
             hostChecks = next;
             link.ifPresent(open -> open.up(new Upward.OfMembership(report.withHostChecks(next))));
         }
@@ -229,11 +269,8 @@ final class SimulatedAgent {
             case Downward.Orders whole -> ordered(whole.session(), by.heard().heard(whole));
             case Downward.Changes news -> ordered(news.session(), by.heard().heard(news));
             case Downward.OfLeases(var grant) -> containers.fence().leases().granted(grant);
-            case Downward.Released _,
-                    Downward.Hosted _,
-                    Downward.OfImages _,
-                    Downward.Taken _,
-                    Downward.Surroundings _ -> {}
+            case Downward.Released _ -> isReleased = true;
+            case Downward.Hosted _, Downward.OfImages _, Downward.Taken _, Downward.Surroundings _ -> {}
         }
     }
 

@@ -291,6 +291,8 @@ final class SimulatedContainers {
         Container container = containers.get(task);
         if (container == null) {
             tell(new AgentEvent.Exited(task, KILLED));
+        } else if (container.isRunning() && machine.disk() == DiskState.FROZEN) {
+            work(Duration.ofSeconds(1), () -> stop(task));
         } else if (container.isRunning()) {
             exit(task, 0);
         }

@@ -31,6 +31,7 @@ public final class SimulatedMachine {
     private boolean isUp = true;
     private boolean hasPower = true;
     private int slowness = 1;
+    private DiskState disk = DiskState.HEALTHY;
     private NodeFacts.Validity certificate = new NodeFacts.Validity(Instant.MIN, Instant.MAX, Instant.MAX);
 
     SimulatedMachine(World world, String name, String address) {
@@ -98,6 +99,14 @@ public final class SimulatedMachine {
     /// How many times slower than normal its disk is.
     int slowness() {
         return slowness;
+    }
+
+    DiskState disk() {
+        return disk;
+    }
+
+    void changeDisk(DiskState next) {
+        disk = next;
     }
 
     void slowDown(int factor) {

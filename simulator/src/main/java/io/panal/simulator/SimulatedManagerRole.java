@@ -222,7 +222,10 @@ final class SimulatedManagerRole {
                         _ -> {});
             case Upward.Drops(var guests) -> ask(new Command.DropGuests(node, guests), _ -> {});
             case Upward.OfImages _ -> throw new IllegalStateException("simulated nodes have no images");
-            case Upward.Pausing _ -> hear(new ManagerEvent.Paused(node, session));
+            case Upward.Pausing _ -> {
+                hear(new ManagerEvent.Paused(node, session));
+                release(link, new Command.AnnounceStop(node));
+            }
             case Upward.Parting _ -> release(link, new Command.PartNode(node));
             case Upward.Farewell _ -> release(link, new Command.FarewellNode(node));
         }

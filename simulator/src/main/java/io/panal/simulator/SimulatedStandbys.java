@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A machine's standby copies. A round is captured on the source, arrives, and is reported, each at its own
@@ -52,6 +53,10 @@ final class SimulatedStandbys {
         return copies.containsKey(volume + standby);
     }
 
+    Optional<Whole> find(Id<Volume> volume, String standby) {
+        return Optional.ofNullable(copies.get(volume + standby));
+    }
+
     int count() {
         return copies.size();
     }
@@ -86,10 +91,16 @@ final class SimulatedStandbys {
 
     private void capture(VolumeOrder.KeepStandby keep, Duration after) {
         SimulatedVolumes source = invariants.diskOf(keep.source().orElseThrow().node());
-        var allowed = new VolumeOrder.ServeStandby(keep.standby(), machine.id(), keep.round());
+        Predicate<VolumeOrder.ServeStandby> allows = serve -> serve.standby().equals(keep.standby())
+                && serve.to().equals(machine.id())
+                && serve.round() == keep.round()
+                && (keep.isLast() ? serve.isLast() : source.isWritable());
         Map<String, Whole> journal = new TreeMap<>();
         for (VolumeOrder order : ordersOf(keep)) {
-            source.send(order.name(), ownership -> ownership.standby().equals(Optional.of(allowed)), machine)
+            source.send(
+                            order.name(),
+                            ownership -> ownership.standby().filter(allows).isPresent(),
+                            machine)
                     .ifPresent(copy ->
                             journal.put(order.volume() + keep.standby(), new Whole(copy, keep.round(), world.now())));
         }
@@ -105,7 +116,14 @@ final class SimulatedStandbys {
                 copies.putAll(journal);
             }
             VolumeReports.News end = commits
-                    ? new VolumeReports.RoundDone(keep.standby(), keep.round(), after, after.dividedBy(4))
+                    ? new VolumeReports.RoundDone(
+                            keep.standby(),
+                            keep.round(),
+                            after,
+                            after.dividedBy(4),
+                            "",
+                            journal.values().stream()
+                                    .allMatch(whole -> whole.copy().rows() == 0))
                     : new VolumeReports.RoundFailed(keep.standby(), keep.round(), "the copy broke off", false);
             later.accept(step(), () -> rounds.put(keep.standby() + keep.round(), Optional.of(end)));
         });

@@ -1,5 +1,6 @@
 package io.panal.simulator;
 
+import io.panal.core.agent.Upward;
 import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
@@ -246,6 +247,35 @@ public final class SimulatedSwarm {
             memberOn(machine).ifPresent(SimulatedMember::die);
             world.stir();
         }
+    }
+
+    /// Stops the daemon in order, as an upgrade does; containers keep running.
+    ///
+    /// @return whether the leader has confirmed the announcement
+    boolean stopDaemonInOrder(SimulatedMachine machine) {
+        boolean isConfirmed = machine.isUp() && agentOn(machine).announceStop(new Upward.Pausing(false));
+        stopDaemon(machine);
+        return isConfirmed;
+    }
+
+    /// Shuts a host down in order, as a reboot does.
+    ///
+    /// @return whether the leader has confirmed the announcement
+    boolean shutDown(SimulatedMachine machine) {
+        boolean isConfirmed = machine.isUp() && agentOn(machine).announceStop(new Upward.Parting());
+        crash(machine);
+        return isConfirmed;
+    }
+
+    /// Breaks or repairs a machine's disk. Tasks end when their writes fail.
+    void changeDisk(SimulatedMachine machine, DiskState state) {
+        machine.changeDisk(state);
+        SimulatedContainers containers = agentOn(machine).containers();
+        if (state != DiskState.HEALTHY && state != DiskState.FROZEN) {
+            containers.running().forEach(containers::kill);
+        }
+        agentOn(machine).reportConditions(state.conditions());
+        world.stir();
     }
 
     /// Starts a machine's daemon, after killing a running one.

@@ -8,6 +8,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,10 +39,14 @@ final class SimulatedVolumes {
     private final Map<Id<Task>, Assignment> running = new TreeMap<>();
 
     private final Map<String, Optional<VolumeReports.News>> jobs = new TreeMap<>();
+    /// The rows that each volume had when it arrived.
+    private final Map<String, Long> arrivedRows = new TreeMap<>();
+
     private List<VolumeOrder> orders = List.of();
     private List<VolumeReports.Report> told = List.of();
     private Optional<Long> freeBytes = Optional.empty();
     private boolean isWaking;
+    private Instant lastWriteAt = Instant.EPOCH;
 
     record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeInvariants.Data data, long rows) {
         Copy frozen(boolean is) {
@@ -93,6 +98,9 @@ final class SimulatedVolumes {
 
     /// Why a task cannot have its volumes; empty if it can.
     Optional<String> refusal(Assignment task) {
+        if (machine.disk() != DiskState.HEALTHY) {
+            return Optional.of("the disk takes no writes");
+        }
         return task.volumes().stream()
                 .map(Assignment.Claim::name)
                 .filter(name -> orders.stream()
@@ -126,11 +134,13 @@ final class SimulatedVolumes {
 
     private void write(Assignment task) {
         if (running.containsKey(task.task())) {
-            for (Assignment.Claim claim : task.volumes()) {
+            for (Assignment.Claim claim :
+                    machine.disk() == DiskState.HEALTHY ? task.volumes() : List.<Assignment.Claim>of()) {
                 Copy copy = copy(claim.name())
                         .orElseThrow(() -> new InvariantViolation("a running task keeps its volume: %s is gone from %s"
                                 .formatted(claim.name(), machine)));
                 invariants.written(copy.data(), copy.rows(), machine);
+                lastWriteAt = world.now();
                 copies.put(
                         claim.name(),
                         new Copy(copy.volume(), copy.epoch(), copy.isFrozen(), copy.data(), copy.rows() + 1));
@@ -139,7 +149,20 @@ final class SimulatedVolumes {
         }
     }
 
-    private Optional<Copy> copy(String name) {
+    boolean isWritable() {
+        return machine.disk() == DiskState.HEALTHY;
+    }
+
+    /// Returns when a task last wrote a row on this machine.
+    Instant lastWriteAt() {
+        return lastWriteAt;
+    }
+
+    long arrivedRows(String name) {
+        return arrivedRows.getOrDefault(name, 0L);
+    }
+
+    Optional<Copy> copy(String name) {
         return Optional.ofNullable(copies.get(name));
     }
 
@@ -176,7 +199,10 @@ final class SimulatedVolumes {
                 }
                 case VolumeOrder.Own _, VolumeOrder.Hold _, VolumeOrder.Release _ -> follow(order);
             };
-            news.ifPresent(latest -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), latest)));
+            news.ifPresent(latest -> reports.add(new VolumeReports.Report(
+                    order.volume(), order.epoch(), latest, machine.disk().fault())));
+            checkFailback(order)
+                    .ifPresent(result -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), result)));
             if (order.role() instanceof VolumeOrder.Own owner
                     && news.filter(VolumeReports.Kept.class::isInstance).isPresent()) {
                 backUp(order.name(), owner)
@@ -193,6 +219,22 @@ final class SimulatedVolumes {
         }
     }
 
+    private Optional<VolumeReports.News> checkFailback(VolumeOrder order) {
+        if (!(order.role() instanceof VolumeOrder.Own ownership)) {
+            return Optional.empty();
+        }
+        return ownership
+                .send()
+                .filter(VolumeOrder.Send::isFailback)
+                .map(send -> held(order).epoch() == order.epoch()
+                                && copy(order.name()).orElseThrow().rows() != arrivedRows(order.name())
+                        ? new VolumeReports.Failed(send.transfer(), "the volume was written to")
+                        : new VolumeReports.Copied(
+                                send.transfer(),
+                                send.isLast() ? Volume.Phase.FINISHING : Volume.Phase.COPYING,
+                                new Volume.Progress(0, 0, true)));
+    }
+
     private void later(Duration delay, Runnable deed) {
         int life = machine.life();
         world.after(delay, () -> {
@@ -207,10 +249,21 @@ final class SimulatedVolumes {
         String name = order.name();
         Custody.Held held = held(order);
         Custody.Step step = Custody.next(order, held);
+        if (!machine.disk().isReadable()) {
+            return Optional.of(new VolumeReports.Missing());
+        }
+        if (machine.disk() != DiskState.HEALTHY
+                && List.of(Custody.Step.CLAIM, Custody.Step.INSTALL, Custody.Step.SET_ASIDE)
+                        .contains(step)) {
+            return Optional.of(new VolumeReports.Waiting("the disk takes no writes"));
+        }
         switch (step) {
             case CLAIM -> {
                 VolumeInvariants.Data data =
                         copy(name).map(Copy::data).orElseGet(() -> invariants.begun(name, machine));
+                if (((VolumeOrder.Own) order.role()).arrival().equals(Volume.Home.FAILBACK)) {
+                    data = invariants.branch(copy(name).orElseThrow());
+                }
                 copies.put(
                         name,
                         new Copy(
@@ -228,6 +281,7 @@ final class SimulatedVolumes {
                 VolumeInvariants.Data data =
                         standby.map(used -> invariants.takenOver(arrival, used)).orElse(whole.data());
                 copies.put(name, new Copy(order.volume(), order.epoch(), false, data, whole.rows()));
+                arrivedRows.put(name, whole.rows());
             }
             case SET_ASIDE, DELETE -> {
                 if (isUsed(name)) {
@@ -318,6 +372,8 @@ final class SimulatedVolumes {
                         && allows.test(ownership));
         boolean arrives = copy(name).isPresent()
                 && isOrdered
+                && machine.disk().isReadable()
+                && to.disk() == DiskState.HEALTHY
                 && network.reaches(to, machine)
                 && !world.happens(FAILURES_PER_MILLE);
         return arrives ? copy(name) : Optional.empty();

@@ -79,9 +79,15 @@ final class VolumeInvariants {
             throw new InvariantViolation(
                     "a task's volumes are of one moment: %s is of another".formatted(previous.volume()));
         }
-        givenUp(previous.volume());
-        var next = new Data(previous.volume(), beginnings.merge(previous.volume(), 1, Integer::sum));
-        acknowledged.put(next, used.copy().rows());
+        return branch(used.copy());
+    }
+
+    /// Makes the rows of a copy the newest data of their volume.
+    Data branch(SimulatedVolumes.Copy copy) {
+        String volume = copy.data().volume();
+        givenUp(volume);
+        var next = new Data(volume, beginnings.merge(volume, 1, Integer::sum));
+        acknowledged.put(next, copy.rows());
         return next;
     }
 

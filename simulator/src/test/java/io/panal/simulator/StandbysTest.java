@@ -3,9 +3,11 @@ package io.panal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.manager.control.Command;
+import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,7 +110,9 @@ class StandbysTest {
         assertThat(deploy(AUTO + ",io.panal.volume.takeover.loss=20s")).contains("then waits for you");
         swarm.crash(user.ownerOf("rows"));
         pass(120);
-        assertThat(problems()).contains("does not happen by itself, because its copy is older than 20s");
+        assertThat(problems())
+                .containsPattern(
+                        "does not happen by itself, because it lacks up to \\d\\ds of writes, and \\S+ allows 20s");
         panal(0, "volume takeover -f rows");
     }
 
@@ -126,7 +130,7 @@ class StandbysTest {
     }
 
     @ParameterizedTest(name = "back after {0} s: epoch {1}")
-    @CsvSource({"150, 1", "200, 2"})
+    @CsvSource({"180, 1", "220, 2"})
     void aRebootLosesNoRow(int seconds, long epoch) {
         deploy(AUTO);
         SimulatedMachine owner = user.ownerOf("rows");
@@ -274,5 +278,102 @@ class StandbysTest {
                 .forEach(swarm::crash);
         pass(30);
         panal(0, "service update --no-resolve-image --image db:2 db");
+    }
+
+    @Test
+    void aBlackoutDoesNotAgeTheCopyAndEachPlaceStatesTheSameLoss() {
+        deploy(AUTO);
+        SimulatedMachine owner = user.ownerOf("rows");
+        Instant copiedAt = user.volume("rows")
+                .standby()
+                .flatMap(Standby::copy)
+                .orElseThrow()
+                .at();
+        swarm.world().advance(Duration.between(swarm.world().now(), copiedAt.plusSeconds(36)));
+        swarm.machines().forEach(swarm::crash);
+        pass(1200);
+        swarm.machines().stream().filter(machine -> !machine.equals(owner)).forEach(swarm::restart);
+        pass(10);
+        swarm.log().transfer();
+        pass(40);
+
+        long seconds = Long.parseLong(
+                panal(0, "volume inspect -f {{.Standby.LossSeconds}} rows").strip());
+        assertThat(seconds).isBetween(36L, 36L + 28);
+        String loss = Standby.describeLoss(Duration.ofSeconds(seconds));
+        assertThat(List.of(panal(0, "volume ls"), panal(1, "volume takeover rows"), problems()))
+                .allSatisfy(text -> assertThat(text).contains(loss));
+        pass(60);
+        assertThat(problems()).contains("has taken over from %s, and lacks %s".formatted(name(owner), loss));
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource({"READ_ONLY, It lacks no write", "UNREADABLE, It lacks up to"})
+    void aUserFailsOverFromADeadDiskAndNoBackoffDelaysTheSuccessor(DiskState disk, String loss) {
+        deploy(MANUAL, "log");
+        SimulatedMachine owner = user.ownerOf("rows");
+        String second = name(standby());
+        swarm.changeDisk(owner, DiskState.FULL);
+        pass(200);
+        assertThat(user.live("db")).allMatch(task -> task.pace().crashes() > 9);
+        swarm.changeDisk(owner, disk);
+        pass(65);
+        assertThat(problems()).contains("whose disk takes no writes", "panal volume takeover rows");
+        assertThat(panal(0, "volume ls")).contains("Unwritable");
+
+        assertThat(panal(0, "volume takeover -f rows")).contains(loss);
+
+        assertThat(user.places("db")).containsExactly(second);
+        Instant failover =
+                user.volume("rows").standbys().takeover().orElseThrow().at();
+        assertThat(user.live("db").getFirst().pace().runningSince().orElseThrow())
+                .isBefore(failover.plusSeconds(2));
+    }
+
+    @Test
+    void anEmptyDirectoryFromBeforeTheFirstStartIsNoStandby() {
+        swarm.images().say("db", new ImageBehaviour.Fate.Refused("the registry is slow"));
+        deploy(AUTO);
+        for (int second = 0; second < 120; second += 3) {
+            pass(3);
+            assertThat(user.volume("rows").standby().flatMap(Standby::copy)).isEmpty();
+        }
+        assertThat(user.volume("rows").standby().orElseThrow().round().number()).isPositive();
+
+        swarm.images().forget("db");
+        assertThat(swarm.world().until(() -> !swarm.running().isEmpty(), Duration.ofMinutes(3)))
+                .isTrue();
+        assertThat(panal(2, "node what-if " + name(user.ownerOf("rows")))).contains("no whole copy");
+        pass(15);
+        assertThat(user.volume("rows").standby().flatMap(Standby::copy)).isPresent();
+    }
+
+    @ParameterizedTest(name = "{0}: moves {1}")
+    @CsvSource(
+            delimiter = '|',
+            value = {"log | true", "log,io.panal.volume.move=never | false"})
+    void aDrainHandsAllVolumesOverUnlessALabelForbidsIt(String companion, boolean moves) {
+        deploy(MANUAL, companion);
+        SimulatedMachine owner = user.ownerOf("rows");
+        SimulatedMachine expected = moves ? standby() : owner;
+        assertThat(panal(moves ? 0 : 2, "node what-if --drain " + name(owner)))
+                .contains(moves ? "moves to " + name(expected) : "stays on the node");
+
+        user.ask(user.set(owner, Node.Availability.DRAIN));
+
+        assertThat(List.of(user.ownerOf("rows"), user.ownerOf("log"))).containsOnly(expected);
+        assertThat(problems()).doesNotContain("has taken over");
+    }
+
+    @Test
+    void aFullDiskUsesUpNoRestartAttempt() {
+        user.ask(user.deploy(
+                VolumeUser.spec("db", "db", 1, WORKERS + ", \"RestartPolicy\": {\"MaxAttempts\": 2}", AUTO)));
+        String second = name(standby());
+
+        swarm.changeDisk(user.ownerOf("rows"), DiskState.FULL);
+        pass(50);
+
+        assertThat(user.places("db")).containsExactly(second);
     }
 }

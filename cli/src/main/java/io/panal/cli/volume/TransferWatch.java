@@ -154,7 +154,12 @@ final class TransferWatch {
                                 ? " Its former files stay on their node as %1$s.replaced-*: see `panal volume copies %1$s`."
                                         .formatted(volumeName)
                                 : "";
-                session.out().println("Volume %s is on %s.%s".formatted(volumeName, volume.text("Hostname"), previous));
+                String loss = kind.equals(TAKEOVER) && volume.has("LastTakeover.LossSeconds")
+                        ? " It lacks %s.".formatted(VolumeTakeover.describeLoss(volume.tree("LastTakeover")))
+                        : "";
+                session.out()
+                        .println("Volume %s is on %s.%s%s"
+                                .formatted(volumeName, volume.text("Hostname"), loss, previous));
             }
         }
         return open.isEmpty();

@@ -89,6 +89,9 @@ final class VolumeList implements Subcommand.Action {
             return (volume.text("Transfer.Kind").equals("move") ? "Moving to " : "Restoring on ")
                     + volume.text("Transfer.Hostname");
         }
+        if (volume.isTrue("IsUnwritable")) {
+            return "Unwritable";
+        }
         return switch (volume.text("State")) {
             case "down" -> "Node down";
             case "expected" -> "Preparing";
@@ -105,7 +108,8 @@ final class VolumeList implements Subcommand.Action {
             return "No node";
         }
         String copy = standby.has("CopiedAt") ? VolumeTakeover.age(standby, now) + " old" : "no copy yet";
-        String text = standby.text("Hostname") + ", " + copy;
+        String text = standby.text("Hostname") + ", "
+                + (standby.has("LossSeconds") ? "lacks " + VolumeTakeover.describeLoss(standby) : copy);
         if (standby.has("CopiedAt") && !standby.text("Obstacle").isEmpty()) {
             return text + " (cannot take over)";
         }

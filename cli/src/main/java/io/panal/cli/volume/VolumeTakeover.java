@@ -9,6 +9,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
+import io.panal.core.model.Standby;
 import io.panal.core.text.Durations;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,21 +73,42 @@ final class VolumeTakeover {
         String span = standby.has("LostAt")
                 ? ": %s until it was found down".formatted(age(standby, Instant.parse(standby.text("LostAt"))))
                 : "";
+        String loss = "What %s has written since then will be lost%s.".formatted(owner, span);
+        if (standby.has("LossSeconds")) {
+            loss = standby.number("LossSeconds") == 0
+                    ? "No task has written since then, so nothing is lost."
+                    : "What %s has written since then will be lost: %s.".formatted(owner, describeLoss(standby));
+        }
+        if (volume.isTrue("IsUnwritable")) {
+            loss = "A last round first tries to read the newer writes from the disk of %s. If that fails:\n%s"
+                    .formatted(owner, loss);
+        }
+        if (standby.isTrue("HasExtendedLease")) {
+            loss +=
+                    "\nOnly the daemon of %s was stopped: start it, and nothing is lost. Otherwise the services wait up to 4 minutes for its lease."
+                            .formatted(owner);
+        }
         String lines = """
                 The standby on %s has %s as of %s (%s ago).
-                What %s has written since then will be lost%s.
+                %s
                 """.formatted(
                         standby.text("Hostname"),
                         String.join(", ", standby.texts("Volumes")),
                         copiedAt.truncatedTo(ChronoUnit.SECONDS),
                         age(standby, now),
-                        owner,
-                        span);
+                        loss);
         return standby.isTrue("IsFenced") || !standby.has("LostAt")
                 ? lines
                 : lines
                         + "WARNING! If %s is only cut off, its tasks still run: switch it off first.\n"
                                 .formatted(owner);
+    }
+
+    /// Returns what a standby lacks, such as `no write` or `up to 36s of writes`.
+    ///
+    /// @param standby a volume's `Standby` or `LastTakeover`, with `LossSeconds`
+    static String describeLoss(JsonObject standby) {
+        return Standby.describeLoss(Duration.ofSeconds(standby.number("LossSeconds")));
     }
 
     /// The age of a standby's copy, such as `14 s` or `3 hours`.

@@ -19,6 +19,7 @@ import io.panal.core.model.Task;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -109,6 +111,24 @@ public final class TaskFences implements AutoCloseable {
         wake();
     }
 
+    public synchronized boolean hasLeases() {
+        return !leases.all().isEmpty();
+    }
+
+    /// Asks for leases that outlast a planned stop of the daemon, and passes them to the kernel and the watcher.
+    ///
+    /// @return false if no leader has responded in time
+    public synchronized boolean extendForStop(Deadline end) throws InterruptedException {
+        leases.beginStop(watcher.now());
+        while (!leases.isReadyToStop() && !end.isOver()) {
+            requestAt = Duration.ZERO;
+            reconcile();
+            wait(POLL_INTERVAL.toMillis());
+        }
+        leases.all().forEach((task, lease) -> attempt(() -> apply(task, lease)));
+        return leases.isReadyToStop();
+    }
+
     private void wake() {
         if (!isRunning && !leases.all().isEmpty()) {
             isRunning = true;
@@ -141,9 +161,15 @@ public final class TaskFences implements AutoCloseable {
             Duration now = watcher.now();
             if (requestAt.compareTo(now) <= 0) {
                 requestAt = now.plus(Fences.RENEWAL_INTERVAL);
-                leases.request(now, task -> guardOf(task).applied.isPresent()).ifPresent(leader);
+                leases.request(now, this::isGuarded).ifPresent(leader);
             }
         });
+    }
+
+    /// Returns whether the watcher ends a task no later than its lease, which gets shorter after a planned stop.
+    private boolean isGuarded(Id<Task> task) {
+        Duration end = Objects.requireNonNull(leases.all().get(task)).end();
+        return guardOf(task).applied.filter(applied -> applied.isOver(end)).isPresent();
     }
 
     /// The next round repeats a step that fails, and a lease that is not passed on only ends earlier.

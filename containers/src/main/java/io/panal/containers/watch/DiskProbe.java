@@ -1,6 +1,7 @@
 package io.panal.containers.watch;
 
 import io.panal.kernel.system.DiskSpace;
+import io.panal.kernel.system.WriteProbe;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
@@ -40,7 +41,8 @@ final class DiskProbe {
     }
 
     /// @param error why the write has failed; empty if it has not
-    record Result(Object device, DiskSpace space, boolean wasWritable, String error) {}
+    /// @param hasFailed whether the file system is the cause of the error, and not a lack of room or descriptors
+    record Result(Object device, DiskSpace space, boolean wasWritable, String error, boolean hasFailed) {}
 
     record Pending(Step step, Instant since, Stopwatch age) {}
 
@@ -95,14 +97,24 @@ final class DiskProbe {
             boolean _ = path.resolve(ABSENT).toFile().delete();
             boolean wasWritable =
                     !space.isReadOnly() || result.filter(Result::wasWritable).isPresent();
-            return Optional.of(new Result(device, space, wasWritable, last == Step.WRITE ? write() : ""));
+            String error = last == Step.WRITE ? write() : "";
+            return Optional.of(new Result(
+                    device,
+                    space,
+                    wasWritable,
+                    error,
+                    !error.isEmpty() && WriteProbe.findFailure(path).isPresent()));
         } catch (IOException failed) {
             // A missing path may be a volume that was removed; a stale share or a dead FUSE server fails
             // otherwise.
             return last != Step.WRITE && (result.isEmpty() || Files.notExists(path))
                     ? Optional.empty()
                     : Optional.of(new Result(
-                            path, new DiskSpace(0, 0, 0, 0, false), true, String.valueOf(failed.getMessage())));
+                            path,
+                            new DiskSpace(0, 0, 0, 0, false),
+                            true,
+                            String.valueOf(failed.getMessage()),
+                            last == Step.WRITE && WriteProbe.findFailure(path).isPresent()));
         }
     }
 

@@ -78,10 +78,11 @@ public final class DiskWatch {
         return result.get().error().isEmpty() || found.stream().anyMatch(Condition::hindersTasks)
                 ? found
                 : List.of(Condition.critical(
-                        Kind.DISK,
-                        "the disk of %s takes no writes: %s"
-                                .formatted(data, result.get().error()),
-                        Cure.REPAIR_DISK.text()));
+                                Kind.DISK,
+                                "the disk of %s takes no writes: %s"
+                                        .formatted(data, result.get().error()),
+                                Cure.REPAIR_DISK.text())
+                        .withSubject(result.get().hasFailed() ? Condition.UNWRITABLE : ""));
     }
 
     /// These are never critical: a deployer who fills a volume must not take the node out of a load balancer.
@@ -189,7 +190,8 @@ public final class DiskWatch {
         List<Condition> found = new ArrayList<>();
         if (space.isReadOnly()) {
             found.add(Condition.critical(
-                    Kind.DISK, "the disk of %s is read-only".formatted(data), Cure.REPAIR_DISK.text()));
+                            Kind.DISK, "the disk of %s is read-only".formatted(data), Cure.REPAIR_DISK.text())
+                    .withSubject(Condition.UNWRITABLE));
         } else if (space.freeBytes() < FREE_BYTES_MIN) {
             found.add(Condition.critical(
                     Kind.DISK, "the disk of %s is full: %d MiB free".formatted(data, space.freeBytes() >> 20), cure));

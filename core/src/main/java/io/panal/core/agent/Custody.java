@@ -44,7 +44,15 @@ public final class Custody {
         boolean isOld = held.epoch() > 0 && held.epoch() < order.epoch();
         return switch (order.role()) {
             case VolumeOrder.Own ownership -> asOwner(ownership, order.epoch(), held);
-            case VolumeOrder.Hold _ -> isOld && !held.isFrozen() ? Step.FREEZE : Step.NOTHING;
+            case VolumeOrder.Hold _ -> {
+                if (!isOld) {
+                    yield held.epoch() == 0 ? Step.RELEASED : Step.NOTHING;
+                }
+                if (held.hasVanished()) {
+                    yield Step.MISSING;
+                }
+                yield held.isFrozen() ? Step.KEPT : Step.FREEZE;
+            }
             case VolumeOrder.Release _ -> isOld ? Step.SET_ASIDE : Step.RELEASED;
             case VolumeOrder.Receive _, VolumeOrder.KeepStandby _, VolumeOrder.DeleteStandby _ -> Step.NOTHING;
         };
@@ -63,6 +71,9 @@ public final class Custody {
         }
         if (held.wasRemoved()) {
             return Step.GONE;
+        }
+        if (ownership.arrival().equals(Volume.Home.FAILBACK)) {
+            return held.epoch() > 0 && !held.hasVanished() ? Step.CLAIM : Step.MISSING;
         }
         if (held.hasArrival()) {
             return held.content() == Volume.Content.NOTHING ? Step.INSTALL : Step.SET_ASIDE;

@@ -28,6 +28,11 @@ public final class NodeLeases {
     /// Tasks that have had a lease, and must never start.
     private final NavigableSet<Id<Task>> over = new TreeSet<>();
 
+    /// When the daemon began to stop in order.
+    private Optional<Duration> stoppingSince = Optional.empty();
+
+    private boolean hasLastGrant;
+
     /// @param fence the number of the task's fence
     /// @param isGranted whether the leader has granted it to this daemon; only then may the task start
     public record Lease(long fence, Duration end, boolean isGranted) {
@@ -78,13 +83,30 @@ public final class NodeLeases {
                 .map(lease ->
                         new LeaseRequest.Holder(lease.getKey(), lease.getValue().fence()))
                 .toList();
-        return holders.isEmpty() ? Optional.empty() : Optional.of(new LeaseRequest(now, holders));
+        // The leader may count the usual lease again only when the host has given the extended one up.
+        boolean isExtended = stoppingSince.isPresent()
+                || leases.values().stream().anyMatch(lease -> !lease.isOver(now.plus(Fences.LEASE)));
+        return holders.isEmpty() ? Optional.empty() : Optional.of(new LeaseRequest(now, holders, isExtended));
+    }
+
+    /// Makes all further requests ask for leases that outlast a planned stop of the daemon.
+    public void beginStop(Duration now) {
+        stoppingSince = Optional.of(now);
+    }
+
+    /// Returns whether the leader has responded to a request after [#beginStop], or no task needs a lease.
+    public boolean isReadyToStop() {
+        return hasLastGrant || leases.isEmpty();
     }
 
     public void granted(LeaseGrant grant) {
+        hasLastGrant |= stoppingSince
+                .filter(since -> !grant.extended().isEmpty() || since.compareTo(grant.sentAt()) < 0)
+                .isPresent();
         for (Id<Task> task : grant.renewed()) {
-            leases.computeIfPresent(
-                    task, (_, lease) -> new Lease(lease.fence(), grant.sentAt().plus(Fences.LEASE), true));
+            boolean isExtended = stoppingSince.isPresent() && grant.extended().contains(task);
+            Duration end = grant.sentAt().plus(isExtended ? Fences.PLANNED_STOP_GRACE : Fences.LEASE);
+            leases.computeIfPresent(task, (_, lease) -> new Lease(lease.fence(), end, true));
         }
         for (LeaseRequest.Holder holder : grant.released()) {
             Lease lease = leases.get(holder.task());

@@ -126,7 +126,9 @@ public sealed interface Upward {
 
     /// The daemon stops, for example for an upgrade, but its containers continue. The leader waits longer for its
     /// return.
-    record Pausing() implements Upward {}
+    ///
+    /// @param isFailure whether the daemon ends because it cannot continue, which gets no grace period
+    record Pausing(boolean isFailure) implements Upward {}
 
     /// The host shuts down, with all its containers.
     record Parting() implements Upward {}

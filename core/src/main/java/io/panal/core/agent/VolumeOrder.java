@@ -57,13 +57,30 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// Another node may fetch the volume.
     ///
     /// @param isLast whether nothing may use the volume any more
-    public record Send(String transfer, Id<Node> to, boolean isLast) {}
+    /// @param isFailback whether nothing is sent: the node only reports whether its files are still those of the
+    ///     standby's last round
+    public record Send(String transfer, Id<Node> to, boolean isLast, boolean isFailback) {}
 
     /// Another node may fetch rounds of the volume. Volumes with the same standby are captured at one moment.
     ///
     /// @param round the number of the round for which the tasks may be paused; 0 while they must not be,
     ///     because no round runs or a disruption budget forbids it. May change during a round
-    public record ServeStandby(String standby, Id<Node> to, long round) {}
+    /// @param handover the part that the round plays in a handover; empty for a regular round
+    public record ServeStandby(String standby, Id<Node> to, long round, Optional<HandoverRound> handover) {
+        /// Returns whether all tasks have ended, so that the round copies every write.
+        public boolean isLast() {
+            return handover.filter(kind -> kind != HandoverRound.CATCH_UP).isPresent();
+        }
+    }
+
+    /// The kinds of round that a handover makes.
+    public enum HandoverRound {
+        /// The tasks still run, and will stop soon.
+        CATCH_UP,
+        LAST,
+        /// A last round that writes nothing to the owner's disk.
+        RESCUE
+    }
 
     /// The node keeps a standby copy, in the place of a transfer's copy with the same id. All orders with the same
     /// standby have the same round and source, and a round changes all their copies or none.
@@ -72,7 +89,9 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     ///     round that is not above its last whole one
     /// @param source empty between rounds
     /// @param images the images of the volume's services, which the node needs at a take-over
-    public record KeepStandby(String standby, long round, Optional<FromNode> source, List<TaskImage> images)
+    /// @param isLast whether the round ends a handover; the source then waits for the same order
+    public record KeepStandby(
+            String standby, long round, Optional<FromNode> source, List<TaskImage> images, boolean isLast)
             implements Role {
         public KeepStandby {
             images = List.copyOf(images);
@@ -166,7 +185,8 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param volume another one of the target, which stays as it is
     public record FromCopy(String volume) implements Source {}
 
-    /// The node was the owner. It keeps its copy unchanged until the new owner has confirmed its own.
+    /// The node was the owner. It keeps its copy unchanged until the new owner has confirmed its own, or while a
+    /// failback is possible.
     public record Hold() implements Role {}
 
     /// The node was the owner, and sets its copy aside.

@@ -48,7 +48,12 @@ public record VolumeReports(
     }
 
     /// @param epoch the epoch of the order that it answers
-    public record Report(Id<Volume> volume, long epoch, News news) {
+    /// @param diskFault how writes to the volume's file system go wrong; empty if they work
+    public record Report(Id<Volume> volume, long epoch, News news, Optional<Volume.DiskFault> diskFault) {
+        public Report(Id<Volume> volume, long epoch, News news) {
+            this(volume, epoch, news, Optional.empty());
+        }
+
         public Report {
             Objects.requireNonNull(volume, "a report needs a volume");
             Objects.requireNonNull(news, "a report needs news");
@@ -59,7 +64,7 @@ public record VolumeReports(
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
     public sealed interface News {}
 
-    /// The owner has the data.
+    /// The owner has the data, or a previous owner that must hold its copy has that.
     ///
     /// @param ownEpoch the epoch of its copy
     /// @param sizeBytes negative before it was measured
@@ -102,7 +107,9 @@ public record VolumeReports(
     ///     most
     /// @param pause how long the tasks were paused; zero if they were not
     /// @param notice why the node lacks an image that a take-over needs; empty if it does not
-    public record RoundDone(String standby, long round, Duration capturedAfter, Duration pause, String notice)
+    /// @param isEmpty whether the round found no file in any of its volumes
+    public record RoundDone(
+            String standby, long round, Duration capturedAfter, Duration pause, String notice, boolean isEmpty)
             implements News {
         public RoundDone {
             Objects.requireNonNull(capturedAfter, "a report of a round needs its moment");
@@ -110,12 +117,8 @@ public record VolumeReports(
             notice = cut(notice);
         }
 
-        public RoundDone(String standby, long round, Duration capturedAfter, Duration pause) {
-            this(standby, round, capturedAfter, pause, "");
-        }
-
         public RoundDone withNotice(String next) {
-            return new RoundDone(standby, round, capturedAfter, pause, next);
+            return new RoundDone(standby, round, capturedAfter, pause, next, isEmpty);
         }
     }
 

@@ -288,7 +288,7 @@ public final class ApiJson {
         if (node.path("Description") instanceof ObjectNode said) {
             said.remove(List.of("HostSubnets", "HostAddresses"));
         }
-        node.set("Status", without("Reason", stored.status()));
+        node.set("Status", without("Reason", stored.status()).without("StopAnnouncedAt"));
         addMembership(node, stored);
         if (stored.managerAddress().isPresent() && stored.membership().hasVote()) {
             ObjectNode manager = node.putObject("ManagerStatus");

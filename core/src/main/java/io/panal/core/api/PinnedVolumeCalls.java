@@ -5,6 +5,7 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.manager.orchestrator.BudgetWaits;
 import io.panal.core.manager.volumes.Takeovers;
+import io.panal.core.manager.volumes.Transfers;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -68,7 +69,15 @@ final class PinnedVolumeCalls {
                 .put("Hostname", volume.home().hostname())
                 .put("Epoch", volume.home().epoch())
                 .put("State", state(volume, view))
-                .put("Problem", VolumeWaits.unreachable(volume, view).orElse(""))
+                .put(
+                        "Problem",
+                        VolumeWaits.unreachable(volume, view)
+                                .or(() -> volume.transfer().isEmpty()
+                                        ? VolumeWaits.explainFailedDisk(volume, view)
+                                        : Optional.empty())
+                                .orElse(""))
+                .put("IsUnwritable", VolumeWaits.findDiskFault(volume, view).isPresent())
+                .put("MovesAtDrain", Transfers.movesAtDrain(volume, view))
                 .put("Notice", volume.condition().notice())
                 .put("SizeBytes", volume.condition().sizeBytes());
         node.set("CreatedAt", Codec.JSON.tree(volume.meta().createdAt()));
@@ -109,12 +118,16 @@ final class PinnedVolumeCalls {
                 .ifPresent(last -> node.set("LastGoodCheck", shown(last, "Snapshot")));
         VolumeSettings.backupDueAt(volume).ifPresent(due -> node.set("BackupDueAt", Codec.JSON.tree(due)));
         StandbyGroup.of(volume, view).ifPresent(group -> addStandby(node.putObject("Standby"), group, view));
-        volume.standbys().takeover().ifPresent(last -> node.set("LastTakeover", Codec.JSON.tree(last)));
+        volume.standbys().takeover().ifPresent(last -> {
+            ObjectNode takeover = ((ObjectNode) Codec.JSON.tree(last)).without("Loss");
+            last.loss().ifPresent(loss -> takeover.put("LossSeconds", loss.toSeconds()));
+            node.set("LastTakeover", takeover);
+        });
         return node;
     }
 
     /// `Obstacle` says why the standby could not take over at all, `Refusal` why not now, and `Error` why its last
-    /// round has failed.
+    /// round has failed. `LossSeconds` is the period whose writes it may lack; it is absent while a task may write.
     private static void addStandby(ObjectNode node, StandbyGroup group, View view) {
         Optional<Id<Node>> place = group.standby().map(Standby::node);
         node.put("NodeID", place.map(Id::value).orElse(""))
@@ -139,8 +152,14 @@ final class PinnedVolumeCalls {
                 .ifPresent(copy -> node.put("RoundMilliseconds", copy.took().toMillis())
                         .put("PauseMilliseconds", copy.pause().toMillis())
                         .set("CopiedAt", Codec.JSON.tree(copy.at())));
+        if (group.copy().isPresent()) {
+            group.lastWriteAt()
+                    .ifPresent(at -> node.put("LossSeconds", group.loss(at).toSeconds()));
+        }
+        node.put("HasExtendedLease", group.writers(view).stream().anyMatch(Task::hasExtendedLease));
         group.standby()
                 .flatMap(Standby::outage)
+                .filter(outage -> outage.fault() == Standby.Fault.DOWN)
                 .ifPresent(outage -> node.set("LostAt", Codec.JSON.tree(outage.since())));
     }
 

@@ -7,7 +7,9 @@ public enum VolumeReason {
     REBALANCE("its service is rebalanced"),
     NODE_DOWN("its node is down"),
     DISK_FAILED("the disk of its node takes no writes"),
-    OWNER_RETURNED("the owner returned before a task had started on the standby");
+    FILES_MISSING("its files are missing on its node"),
+    NODE_IMPAIRED("its tasks cannot work on its node"),
+    OWNER_RETURNED("the owner returned before a task had written to the standby");
 
     private final String sentence;
 

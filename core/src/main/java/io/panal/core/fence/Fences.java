@@ -1,6 +1,7 @@
 package io.panal.core.fence;
 
 import io.panal.core.codec.Release;
+import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -11,7 +12,9 @@ import io.panal.core.store.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The durations of a fence, and what the state says about fenced tasks.
 public final class Fences {
@@ -22,12 +25,28 @@ public final class Fences {
     /// The leader waits so much longer: for clocks that each drift by 5%, and for the kill.
     public static final Duration MARGIN = Duration.ofSeconds(5);
 
+    /// A node that has announced its stop gets this much time to return: three minutes of work, and its start.
+    /// It is also the length of an extended lease.
+    public static final Duration PLANNED_STOP_GRACE = Duration.ofSeconds(210);
+
+    /// The [#MARGIN] of an extended lease, in which clocks drift further apart.
+    public static final Duration EXTENDED_MARGIN = Duration.ofSeconds(24);
+
     public static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(2);
 
     /// The first release whose nodes hold leases.
     public static final String RELEASE = "0.3.0";
 
+    /// The first release that knows extended leases and handovers.
+    private static final String HANDOVER_RELEASE = "0.3.1";
+
     private Fences() {}
+
+    /// Returns whether all managers and these nodes know extended leases and handovers.
+    public static boolean supportsHandovers(View view, List<Id<Node>> nodes) {
+        return Stream.concat(view.logHolders().stream(), nodes.stream().flatMap(id -> view.nodes().find(id).stream()))
+                .noneMatch(node -> Release.isOlder(node.release(), HANDOVER_RELEASE));
+    }
 
     /// Whether the task's node is known to end it with its lease.
     public static boolean isFenced(Task task, View view) {

@@ -10,8 +10,11 @@ import java.util.List;
 ///
 /// @param sentAt the time of the request, from which the leases count
 /// @param released the tasks that are no longer fenced
-public record LeaseGrant(Duration sentAt, List<Id<Task>> renewed, List<LeaseRequest.Holder> released) {
+/// @param extended those of the renewed tasks that may run for [Fences#PLANNED_STOP_GRACE]
+public record LeaseGrant(
+        Duration sentAt, List<Id<Task>> renewed, List<LeaseRequest.Holder> released, List<Id<Task>> extended) {
     public LeaseGrant {
+        extended = List.copyOf(extended);
         renewed = List.copyOf(renewed);
         released = List.copyOf(released);
     }

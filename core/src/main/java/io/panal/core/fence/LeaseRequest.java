@@ -9,7 +9,8 @@ import java.util.Objects;
 /// A node asks for the leases of its fenced tasks, and so confirms that it ends each with its lease.
 ///
 /// @param sentAt a reading of the node's monotonic clock, which means nothing to the leader
-public record LeaseRequest(Duration sentAt, List<Holder> holders) {
+/// @param isExtended whether the node asks for extended leases, or still holds one
+public record LeaseRequest(Duration sentAt, List<Holder> holders, boolean isExtended) {
     public LeaseRequest {
         Objects.requireNonNull(sentAt, "a request for leases needs its time");
         holders = List.copyOf(holders);

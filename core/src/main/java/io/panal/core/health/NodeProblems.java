@@ -82,7 +82,10 @@ final class NodeProblems {
         if (!node.isDown() && !seen.hasLasted(node.meta().updatedAt(), RESTART_GRACE)) {
             return Optional.empty();
         }
-        String message = node.status().message();
+        String message = node.status().message()
+                + node.diskFault()
+                        .map(fault -> "; its last report: " + fault.cause())
+                        .orElse("");
         String cause = "node %s is %s%s"
                 .formatted(
                         Problem.Subject.of(node).name(),

@@ -1,6 +1,5 @@
 package io.panal.core.health;
 
-import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec.RestartPolicy;
@@ -36,7 +35,7 @@ final class Outages {
                 && task.status().state() == TaskState.RUNNING
                 && task.nodeId()
                         .flatMap(view.nodes()::find)
-                        .filter(Node::isDown)
+                        .filter(node -> node.isDown() && !task.hasExtendedLease())
                         .isEmpty();
     }
 

@@ -1,5 +1,6 @@
 package io.panal.core.health;
 
+import io.panal.core.fence.Fences;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.volumes.Takeovers;
 import io.panal.core.model.Condition;
@@ -62,15 +63,19 @@ final class StandbyProblems {
 
     private static Condition takeover(Volume volume, Standby.Takeover last, Observation seen) {
         boolean isNews = last.isAutomatic() && !seen.hasLasted(last.at(), TAKEOVER_WARNING_RETENTION);
+        String loss = last.loss().map(Standby::describeLoss).orElse("what was written there")
+                + (last.isLossless() ? "" : " after " + shown(last.copiedAt(), seen));
+        String remedy = last.isLossless()
+                ? "when %s works again, `panal volume copies %s` lists its copy, which you may remove"
+                : "when %s is up, `panal volume copies %s` lists its copy, from which you can rescue that";
         return new Condition(
                 Kind.VOLUMES,
                 "takeover/" + last.at().getEpochSecond(),
                 isNews ? Severity.WARNING : Severity.NOTE,
                 seen.dated(last.at()),
-                "the standby of volume %s on %s has taken over from %s, and lacks what was written there after %s"
-                        .formatted(volume.name(), last.to(), last.from(), shown(last.copiedAt(), seen)),
-                "when %s is up, `panal volume copies %s` lists its copy, from which you can rescue that"
-                        .formatted(last.from(), volume.name()));
+                "the standby of volume %s on %s has taken over from %s, and lacks %s"
+                        .formatted(volume.name(), last.to(), last.from(), loss),
+                remedy.formatted(last.from(), volume.name()));
     }
 
     /// What to do about a volume that its owner cannot serve; empty if it has no whole standby.
@@ -82,20 +87,41 @@ final class StandbyProblems {
             return Optional.empty();
         }
         StandbyGroup group = found.get();
-        String cure = "`panal volume takeover %s` starts its standby of %s"
-                .formatted(volume.name(), shown(group.copy().orElseThrow().at(), seen));
+        Instant now = seen.now().plus(seen.ahead());
+        String action = VolumeWaits.findDiskFault(volume, view).isPresent()
+                ? "copies the last writes if they can be read; otherwise it starts"
+                : "starts";
+        String remedy = "`panal volume takeover %s` %s its standby of %s, which lacks %s"
+                .formatted(
+                        volume.name(),
+                        action,
+                        shown(group.copy().orElseThrow().at(), seen),
+                        group.lastWriteAt().isPresent()
+                                ? Standby.describeLoss(group.loss(now))
+                                : "the writes since then");
         Optional<String> obstacle = Takeovers.obstacle(group, view);
-        if (obstacle.isPresent() || !group.isAutomatic() || !group.isOwnerAway(view)) {
-            return Optional.of(cure + obstacle.map(", but %s"::formatted).orElse(""));
+        if (obstacle.isPresent() || !group.isAutomatic()) {
+            return Optional.of(remedy + obstacle.map(", but %s"::formatted).orElse(""));
         }
-        String when = Takeovers.rebootWait(group).isZero()
-                ? "once the node's lease has ended"
-                : "unless the node is back within %d minutes"
-                        .formatted(Takeovers.rebootWait(group).toMinutes());
-        return Optional.of(cure
-                + Takeovers.obstacleToAuto(group, view, seen.now().plus(seen.ahead()))
+        return Optional.of(remedy
+                + Takeovers.obstacleToAuto(group, view, now)
                         .map(". That does not happen by itself, because %s"::formatted)
-                        .orElse(". If a task needs it, that happens by itself " + when));
+                        .orElseGet(() -> ". If a task needs it, that happens by itself " + describeGrace(group, seen)));
+    }
+
+    private static String describeGrace(StandbyGroup group, Observation seen) {
+        Optional<Instant> announcedAt = seen.view()
+                .nodes()
+                .find(group.owner())
+                .flatMap(owner -> owner.status().stopAnnouncedAt());
+        return announcedAt
+                .map(at -> at.plus(Fences.PLANNED_STOP_GRACE))
+                .or(() -> group.standby()
+                        .flatMap(Standby::outage)
+                        .filter(outage -> outage.fault() != Standby.Fault.DOWN || outage.followsBlackout())
+                        .map(outage -> outage.since().plus(Takeovers.graceOf(outage))))
+                .map(end -> "unless the node serves it again by " + shown(end, seen))
+                .orElse("once the node's lease has ended");
     }
 
     private List<Problem> all(Problem.Subject object) {

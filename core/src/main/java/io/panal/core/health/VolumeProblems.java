@@ -62,13 +62,25 @@ final class VolumeProblems {
         }
         if (owner.get().isDown()) {
             return unusable(
-                    "is on %s, which is down",
+                    VolumeClaims.mounting(volume, seen.view()).stream()
+                                    .anyMatch(task -> task.isDesired() && task.hasExtendedLease())
+                            ? "is on %s, whose daemon is stopped: its tasks run on for three minutes, and no standby gets their writes"
+                            : "is on %s, which is down",
                     StandbyProblems.cureOfLoss(volume, seen)
                             .map("start the node; or %s"::formatted)
                             .or(() -> BackupDependency.obstacleToRestore(volume, seen.view())
                                     .map("start the node: %s"::formatted))
                             .orElse(
                                     "start the node; if it is lost for good, see \"Recover from a lost node\" in the manual"));
+        }
+        if (VolumeWaits.findDiskFault(volume, seen.view()).isPresent()
+                && (volume.standby().isPresent() || owner.get().diskFault().isPresent())) {
+            return unusable(
+                    "is on %s, whose disk takes no writes",
+                    "repair the disk; or "
+                            + StandbyProblems.cureOfLoss(volume, seen)
+                                    .orElse("`panal volume move %s NODE` moves it, if it can be read"
+                                            .formatted(volume.name())));
         }
         if (volume.condition().state() == Volume.State.MISSING) {
             return unusable(

@@ -115,13 +115,15 @@ public final class Projection {
 
     private View died() {
         elapsed = LIMITS.silence();
-        run(turn -> turn.put(node.heard(Node.State.DOWN, "")));
+        run(turn -> turn.put(node.heard(Node.State.DOWN, "").withStopAnnouncedAt(Optional.empty())));
         List<Task> leased = view.tasksOn(node.id()).stream()
                 .filter(task -> task.isLeased() && !task.isEnded())
                 .toList();
         if (!leased.isEmpty() || !view.volumesOn(node.id()).isEmpty()) {
             elapsed = Fences.LEASE.plus(Fences.MARGIN);
-            run(turn -> leased.forEach(task -> LeaseGrants.lapse(task, view, turn)));
+            Instant expiry = begin.plus(Fences.LEASE);
+            run(turn -> leased.forEach(task ->
+                    LeaseGrants.lapse(task.withFence(task.fence().map(fence -> fence.expired(expiry))), view, turn)));
         }
         return view;
     }

@@ -21,6 +21,9 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
     /// The subject of a disk or of processors for which the whole host waits, and so its daemon too.
     public static final String STALL = "stall";
 
+    /// The subject of a disk that refuses all writes, although it has room.
+    public static final String UNWRITABLE = "unwritable";
+
     private static final int SUBJECT_CHARACTERS_MAX = 200;
     private static final int TEXT_CHARACTERS_MAX = 1000;
 
@@ -50,7 +53,7 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// names the containers that you must create again.
         RUNTIME,
         /// Less than 5 % of the space or of the inodes of the data root are free, or its disk is read-only.
-        /// New tasks avoid the node below 64 MiB or 100 inodes. A manager with a full disk cannot vote.
+        /// New tasks avoid the node below 64 MiB or 100 inodes. A manager with such a disk cannot vote.
         /// Or the node's test write fails, finds the file system frozen for 10 seconds, or does not reach
         /// the disk in 20.
         ///

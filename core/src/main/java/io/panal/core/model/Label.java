@@ -141,7 +141,8 @@ public interface Label {
     Setting<Writers> VOLUME_WRITERS =
             label("volume.writers", oneOf(Writers.values()), DEPLOYER, VOLUME).orElse("one");
     /// With `drain`, the volume moves to another node when you drain its node. Volumes that move together all
-    /// need this label. The leader repeats a failed move after a minute or two.
+    /// need this label. The leader repeats a failed move after a minute or two. A volume with a
+    /// [standby](standby.md#a-drain) needs no label, and stays only if you write `never`.
     Setting<Move> VOLUME_MOVE = label("volume.move", oneOf(Move.values()), DEPLOYER, VOLUME)
             .orElse("never")
             .visible();
@@ -154,8 +155,8 @@ public interface Label {
             .orElse("manual")
             .visible()
             .needs(VOLUME_STANDBY);
-    /// The standby takes over by itself only if its copy is at most this old. The default is five intervals,
-    /// and at least five minutes.
+    /// The standby takes over by itself only if it lacks the writes of at most this period. The default is five
+    /// intervals, and at least five minutes.
     Setting<Duration> VOLUME_TAKEOVER_LOSS = label("volume.takeover.loss", delay(1, "5m"), DEPLOYER, VOLUME)
             .visible()
             .needs(VOLUME_TAKEOVER);

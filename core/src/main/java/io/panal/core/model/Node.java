@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.panal.core.codec.Release;
 import io.panal.core.text.Printable;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -97,8 +98,18 @@ public record Node(
     }
 
     public Node heard(State state, Reason reason, String message) {
-        var next = new Status(state, message, status.addr(), Optional.of(reason));
+        var next = new Status(state, message, status.addr(), Optional.of(reason), status.stopAnnouncedAt());
         return new Node(id, meta, spec, description, next, managerAddress, attachments, observed, specSince);
+    }
+
+    public Node withStopAnnouncedAt(Optional<Instant> at) {
+        var next = new Status(status.state(), status.message(), status.addr(), status.reason(), at);
+        return new Node(id, meta, spec, description, next, managerAddress, attachments, observed, specSince);
+    }
+
+    /// Returns whether the node has announced a stop, and its grace period still lasts.
+    public boolean isInPlannedStop() {
+        return status.stopAnnouncedAt().isPresent();
     }
 
     public Node managingAt(String address) {
@@ -168,6 +179,14 @@ public record Node(
         return observed.flatMap(Membership::report)
                 .map(Membership.Report::conditions)
                 .orElse(List.of());
+    }
+
+    /// Returns why the data root's disk took no writes at the node's last report, also if the node is down.
+    public Optional<Condition> diskFault() {
+        return observed.flatMap(Membership::report).stream()
+                .flatMap(report -> report.conditions().stream())
+                .filter(condition -> condition.kind() == Condition.Kind.DISK && condition.hindersTasks())
+                .findFirst();
     }
 
     /// Its last report, which may be old.
@@ -275,8 +294,15 @@ public record Node(
     /// @param state only the dispatcher changes it
     /// @param addr the node's address, without port
     /// @param reason the kind of `message`, and present if that is; clients do not see it
+    /// @param stopAnnouncedAt when the node announced a stop of its daemon or host; empty once the node is back or
+    ///     its grace period is over. Clients do not see it
     @JsonInclude(Include.NON_EMPTY)
-    public record Status(State state, String message, String addr, Optional<Reason> reason) {
+    public record Status(
+            State state, String message, String addr, Optional<Reason> reason, Optional<Instant> stopAnnouncedAt) {
+        public Status(State state, String message, String addr, Optional<Reason> reason) {
+            this(state, message, addr, reason, Optional.empty());
+        }
+
         public Status {
             reason = message.isEmpty() ? Optional.empty() : reason.or(() -> Optional.of(Reason.ofForeign(message)));
         }

@@ -1,8 +1,10 @@
 package io.panal.core.model;
 
 import io.panal.core.codec.Since;
+import io.panal.core.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 
 /// A copy of a volume on a second node, which rounds keep up to date.
@@ -13,7 +15,7 @@ import java.util.Optional;
 /// @param copy what the node has; empty until a round has succeeded
 /// @param failure why the last round has failed
 /// @param unfitSince since when its node could not take over
-/// @param outage since when the volume's owner is away
+/// @param outage since when the volume's owner cannot serve it, and why
 @Since("0.3.0")
 public record Standby(
         String id,
@@ -33,27 +35,61 @@ public record Standby(
     /// @param took the length of its round; zero for the first, which copies everything
     /// @param pause how long that round has paused the tasks
     /// @param notice why its node lacks an image; empty if it does not
-    public record Copy(long round, Instant at, Duration took, Duration pause, String notice) {}
+    /// @param isEmpty whether the round found no file in any of its volumes
+    public record Copy(long round, Instant at, Duration took, Duration pause, String notice, boolean isEmpty) {}
 
     /// @param since the start of the first round that has failed after a good one
     /// @param isFull whether the node lacks room
     public record Failure(String reason, Instant since, boolean isFull) {}
 
-    /// @param isAnnounced whether the host was shut down in order, as for a reboot
-    public record Outage(Instant since, boolean isAnnounced) {}
+    /// A fault says why an owner does not serve its volumes.
+    public enum Fault {
+        /// The node is down, or was removed from the swarm.
+        DOWN,
+        /// Writes to the disk fail.
+        DISK_FAILED,
+        /// Writes to the disk do not return.
+        DISK_STALLED,
+        /// The node runs, but a volume's files are gone.
+        FILES_MISSING,
+        /// The data is intact, but the tasks cannot work there: the disk is full, for example.
+        IMPAIRED
+    }
+
+    /// An outage is the period for which one fault of the owner lasts.
+    ///
+    /// @param isAnnounced whether the node announced its stop
+    /// @param followsBlackout whether the swarm had no leader before, so that the node may just boot more slowly
+    public record Outage(Instant since, boolean isAnnounced, Fault fault, boolean followsBlackout) {
+        /// Release 0.3.0 knows only owners that are down, and stores no fault.
+        public Outage {
+            fault = Objects.requireNonNullElse(fault, Fault.DOWN);
+        }
+    }
 
     /// A standby has become the volume.
     ///
     /// @param copiedAt what was written after this time has stayed on the previous node
     /// @param from that node's host name
+    /// @param loss the time from the copy to the last possible write; empty if release 0.3.0 has failed over
     @Since("0.3.0")
-    public record Takeover(Instant at, Instant copiedAt, String from, String to, boolean isAutomatic) {}
+    public record Takeover(
+            Instant at, Instant copiedAt, String from, String to, boolean isAutomatic, Optional<Duration> loss) {
+        public boolean isLossless() {
+            return loss.filter(Duration::isZero).isPresent();
+        }
+    }
 
     /// A standby that has no copy yet.
     public static Standby on(Id<Node> node, String id, String origin, Instant now) {
         var none = new Round(0, now, false);
         return new Standby(
                 id, origin, node, none, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /// Returns what a standby lacks, such as `no write` or `up to 36s of writes`.
+    public static String describeLoss(Duration loss) {
+        return loss.isZero() ? "no write" : "up to %s of writes".formatted(Durations.format(loss.toNanos()));
     }
 
     public boolean isIn(long number) {
@@ -72,8 +108,16 @@ public record Standby(
                 round.startedAt().plus(within(capturedAfter, took)),
                 copy.isEmpty() ? Duration.ZERO : took,
                 within(pause, took),
-                notice);
+                notice,
+                false);
         return ended(Optional.of(next), Optional.empty());
+    }
+
+    /// Records whether the round that has just ended found no files.
+    public Standby withEmptyCopy(boolean isEmpty) {
+        return ended(
+                copy.map(made -> new Copy(made.round(), made.at(), made.took(), made.pause(), made.notice(), isEmpty)),
+                failure);
     }
 
     private static Duration within(Duration time, Duration limit) {
@@ -106,6 +150,8 @@ public record Standby(
     /// Notes the state of both nodes, and keeps the beginning of a state that lasts.
     public Standby observed(boolean isFit, Optional<Outage> ofOwner, Instant now) {
         Optional<Instant> unfit = isFit ? Optional.empty() : Optional.of(unfitSince.orElse(now));
-        return new Standby(id, origin, node, round, copy, failure, unfit, ofOwner.map(outage::orElse));
+        Optional<Outage> lasting = ofOwner.map(
+                next -> outage.filter(known -> known.fault() == next.fault()).orElse(next));
+        return new Standby(id, origin, node, round, copy, failure, unfit, lasting);
     }
 }

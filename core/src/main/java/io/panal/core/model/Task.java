@@ -1,6 +1,7 @@
 package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.core.codec.Since;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -59,9 +60,33 @@ public record Task(
     /// @param service the name of its service, which may be removed and created again while the task still acts
     /// @param number above that of each earlier fence of the task, so that a late message confirms no later fence
     /// @param isEnforced whether its node is known to end it with its lease
-    public record Fence(String service, long number, boolean isEnforced) {
+    /// @param extendedAt the node's uptime at its last request for the long lease of a stopped daemon; present
+    ///     while the node may hold that lease
+    /// @param expiredAt the latest time at which the task can have acted, once its lease is over. It compares the
+    ///     clocks of two leaders, so it serves to count lost writes, and never to start a successor
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    public record Fence(
+            String service,
+            long number,
+            boolean isEnforced,
+            @Since("0.3.1") Optional<Duration> extendedAt,
+            Optional<Instant> expiredAt) {
+        public Fence(String service, long number, boolean isEnforced) {
+            this(service, number, isEnforced, Optional.empty(), Optional.empty());
+        }
+
         public Fence enforced() {
-            return new Fence(service, number, true);
+            return new Fence(service, number, true, extendedAt, expiredAt);
+        }
+
+        /// Returns the fence after a grant.
+        public Fence renewed(Optional<Duration> nextExtendedAt) {
+            return new Fence(service, number, isEnforced, nextExtendedAt, Optional.empty());
+        }
+
+        /// Records the end of the lease, unless an earlier leader has done so.
+        public Fence expired(Instant at) {
+            return new Fence(service, number, isEnforced, extendedAt, Optional.of(expiredAt.orElse(at)));
         }
     }
 
@@ -129,6 +154,11 @@ public record Task(
     /// Whether its node is known to end it with its lease. The leader must not give it up earlier.
     public boolean isLeased() {
         return pace.fence().isPresent() && pace.fence().get().isEnforced();
+    }
+
+    /// Returns whether the task may run on while its node's daemon is stopped.
+    public boolean hasExtendedLease() {
+        return !isEnded() && pace.fence().flatMap(Fence::extendedAt).isPresent();
     }
 
     /// Shows why the task has no node or address yet. Its state stays the same.

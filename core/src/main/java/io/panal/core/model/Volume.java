@@ -2,6 +2,7 @@ package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.core.setting.LabelPlace;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,9 @@ public record Volume(
             String arrival,
             List<PreviousOwner> former,
             boolean isRestored) {
+        /// The arrival of an epoch whose data is the copy that the owner has kept from an earlier epoch.
+        public static final String FAILBACK = "failback";
+
         public Home {
             former = List.copyOf(former);
         }
@@ -70,7 +74,22 @@ public record Volume(
 
     /// @param sizeBytes the size of its files when they were last measured
     /// @param notice what the owner still waits for; empty if nothing
-    public record Condition(State state, long sizeBytes, String notice) {}
+    /// @param diskFault why the volume's file system takes no writes; empty if it takes them
+    public record Condition(State state, long sizeBytes, String notice, Optional<DiskFault> diskFault) {
+        public Condition(State state, long sizeBytes, String notice) {
+            this(state, sizeBytes, notice, Optional.empty());
+        }
+
+        public Condition withDiskFault(Optional<DiskFault> next) {
+            return new Condition(state, sizeBytes, notice, next);
+        }
+    }
+
+    /// Says how a test write to a volume's file system has gone wrong.
+    public enum DiskFault {
+        FAILED,
+        STALLED
+    }
 
     /// Whether the owner has the data of the present epoch.
     public enum State {
@@ -99,17 +118,32 @@ public record Volume(
     ///
     /// @param id an id that is the same for all volumes that move together
     /// @param backup the source of a restore; empty for a move
-    public record Transfer(String id, Id<Node> target, Optional<Backup> backup, Phase phase, Progress progress) {
+    /// @param handover present for a move to a copy that the target has already
+    public record Transfer(
+            String id,
+            Id<Node> target,
+            Optional<Backup> backup,
+            Phase phase,
+            Progress progress,
+            Optional<Handover> handover) {
         public static Transfer begun(String id, Id<Node> target, Optional<Backup> backup) {
-            return new Transfer(id, target, backup, Phase.COPYING, Progress.NONE);
+            return new Transfer(id, target, backup, Phase.COPYING, Progress.NONE, Optional.empty());
         }
 
         public Transfer in(Phase next) {
-            return new Transfer(id, target, backup, next, Progress.NONE);
+            return new Transfer(id, target, backup, next, Progress.NONE, handover);
         }
 
         public Transfer withProgress(Progress next) {
-            return new Transfer(id, target, backup, phase, next);
+            return new Transfer(id, target, backup, phase, next, handover);
+        }
+
+        public Transfer withHandover(Handover next) {
+            return new Transfer(id, target, backup, phase, progress, Optional.of(next));
+        }
+
+        public boolean isFailback() {
+            return handover.map(Handover::cause).equals(Optional.of(Handover.Cause.FAILBACK));
         }
     }
 
@@ -328,6 +362,10 @@ public record Volume(
         return transfers.current();
     }
 
+    public Optional<Handover> handover() {
+        return transfer().flatMap(Transfer::handover);
+    }
+
     public Standbys standbys() {
         return transfers.standbys().orElse(Standbys.NONE);
     }
@@ -397,17 +435,56 @@ public record Volume(
     /// The copy of its standby becomes the volume. The previous owner keeps its own under another name.
     ///
     /// @param request the id of the user's request; empty if the leader has decided
-    public Volume takenOver(Node target, String request, Instant now) {
+    /// @param loss the time from the copy to the last possible write
+    public Volume takenOver(Node target, String request, Duration loss, Instant now) {
         Standby used = standby().orElseThrow();
         var takeover = new Standby.Takeover(
-                now, used.copy().orElseThrow().at(), home.hostname(), target.hostname(), request.isEmpty());
+                now,
+                used.copy().orElseThrow().at(),
+                home.hostname(),
+                target.hostname(),
+                request.isEmpty(),
+                Optional.of(loss));
         return at(home.next(Optional.of(target), used.id(), false), condition.sizeBytes())
-                .withStandbys(new Standbys(Optional.empty(), standbys().previous(), Optional.of(takeover)))
+                .withStandbys(new Standbys(
+                        Optional.empty(),
+                        standbys().previous(),
+                        Optional.of(takeover),
+                        Optional.empty(),
+                        Optional.empty()))
                 .transferEnded(new Outcome(
                         request.isEmpty() ? used.id() : request,
                         now,
                         "",
                         target.id().value()));
+    }
+
+    /// Ends a handover: the standby has all writes, and becomes the volume.
+    public Volume movedToStandby(Node target, Instant now) {
+        Standby used = standby().orElseThrow();
+        Home next = home.next(Optional.of(target), used.id(), true);
+        return at(next, condition.sizeBytes())
+                .withStandbys(standbys().without(used::equals).following(next.node(), true))
+                .transferEnded("", now);
+    }
+
+    /// Undoes a failover: the copy that the previous owner has kept becomes the volume again.
+    public Volume failedBack(Node target, String transfer, Instant now) {
+        return at(home.next(Optional.of(target), Home.FAILBACK, false), condition.sizeBytes())
+                .transferEnded(new Outcome(transfer, now, "", target.id().value()));
+    }
+
+    /// Ends an attempt to undo a failover. That leaves no outcome, because no user waits for one.
+    ///
+    /// @param next the offer that remains; empty makes the failover final
+    public Volume failbackEnded(Optional<Standbys.Failback> next) {
+        return withTransfers(new Transfers(
+                        transfer().filter(transfer -> !transfer.isFailback()), transfers.last(), transfers.standbys()))
+                .withStandbys(standbys().withFailback(next));
+    }
+
+    public Volume withLastWriteAt(Optional<Instant> next) {
+        return withStandbys(standbys().withLastWriteAt(next));
     }
 
     private Volume at(Home next, long sizeBytes) {
@@ -458,6 +535,9 @@ public record Volume(
     }
 
     public Volume transferEnded(Outcome outcome) {
+        if (!outcome.isGood() && transfer().filter(Transfer::isFailback).isPresent()) {
+            return failbackEnded(Optional.empty());
+        }
         return withTransfers(new Transfers(Optional.empty(), Optional.of(outcome), transfers.standbys()));
     }
 

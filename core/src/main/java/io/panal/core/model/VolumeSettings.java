@@ -80,6 +80,11 @@ public record VolumeSettings(Settings settings) {
         return settings.value(Label.VOLUME_MOVE) == Move.DRAIN;
     }
 
+    /// Returns whether the label forbids a drain to move the volume, even to its standby.
+    public boolean staysAtDrain() {
+        return settings.find(Label.VOLUME_MOVE).equals(Optional.of(Move.NEVER));
+    }
+
     /// The time from the start of one round of its standby to that of the next; empty without a standby.
     public Optional<Duration> standbyInterval() {
         return settings.find(Label.VOLUME_STANDBY);

@@ -7,9 +7,11 @@ import io.panal.core.codec.Since;
 import io.panal.core.decision.DecisionEntry;
 import io.panal.core.decision.DecisionHistory;
 import io.panal.core.model.Stored;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -29,6 +31,7 @@ public final class Snapshot {
             int format,
             String needs,
             long version,
+            Optional<Instant> committedAt,
             Map<String, Long> latest,
             List<String> removed,
             @Since("0.3.1") List<DecisionEntry> decisions,
@@ -70,6 +73,7 @@ public final class Snapshot {
                 1,
                 release,
                 view.version(),
+                view.committedAt(),
                 view.leases().latest(),
                 view.removed().ids(),
                 view.decisions().entries(),
@@ -99,11 +103,12 @@ public final class Snapshot {
             }
         }
         Contents contents = readable(fields);
-        return view.restored(
-                contents.version(),
-                contents.latest(),
-                Removed.of(contents.removed()),
-                DecisionHistory.EMPTY.with(contents.decisions()));
+        return view.withCommittedAt(contents.committedAt())
+                .restored(
+                        contents.version(),
+                        contents.latest(),
+                        Removed.of(contents.removed()),
+                        DecisionHistory.EMPTY.with(contents.decisions()));
     }
 
     private static View objects(JsonParser from) {

@@ -42,15 +42,23 @@ import java.util.stream.Stream;
 /// The cluster's state at one version. Immutable; the next version shares the unchanged parts.
 public final class View {
     public static final View EMPTY =
-            new View(0, Indexes.emptyTables(), Tallies.NONE, Removed.NONE, DecisionHistory.EMPTY);
+            new View(0, Indexes.emptyTables(), Tallies.NONE, Removed.NONE, DecisionHistory.EMPTY, Optional.empty());
 
     private final long version;
     private final List<Table<?>> tables;
     private final Tallies tallies;
     private final Removed removed;
     private final DecisionHistory decisions;
+    private final Optional<Instant> committedAt;
 
-    private View(long version, List<Table<?>> tables, Tallies tallies, Removed removed, DecisionHistory decisions) {
+    private View(
+            long version,
+            List<Table<?>> tables,
+            Tallies tallies,
+            Removed removed,
+            DecisionHistory decisions,
+            Optional<Instant> committedAt) {
+        this.committedAt = committedAt;
         this.version = version;
         this.tables = tables;
         this.tallies = tallies;
@@ -491,9 +499,17 @@ public final class View {
     /// Applies a batch. This never fails; each change increases the version by one.
     public View after(Batch batch) {
         View next = after(batch.changes(), batch.at());
-        return batch.decisions().isEmpty()
-                ? next
-                : new View(next.version, next.tables, next.tallies, next.removed, decisions.with(batch.decisions()));
+        DecisionHistory history = batch.decisions().isEmpty() ? decisions : decisions.with(batch.decisions());
+        return new View(next.version, next.tables, next.tallies, next.removed, history, Optional.of(batch.at()));
+    }
+
+    /// Returns the time of the last batch, also of an empty one; empty after a snapshot of release 0.3.0.
+    public Optional<Instant> committedAt() {
+        return committedAt;
+    }
+
+    View withCommittedAt(Optional<Instant> at) {
+        return new View(version, tables, tallies, removed, decisions, at);
     }
 
     View after(List<Change> changes, Instant at) {
@@ -535,7 +551,8 @@ public final class View {
                 break;
             }
         }
-        return new View(version + ids.size(), tablesAfter(kind, moves), tallies.after(moves), gone, decisions);
+        return new View(
+                version + ids.size(), tablesAfter(kind, moves), tallies.after(moves), gone, decisions, committedAt);
     }
 
     private <T extends Stored<T>> List<Table<?>> tablesAfter(Kind<T> kind, List<Move<T>> moves) {
@@ -583,7 +600,8 @@ public final class View {
                 tables,
                 new Tallies(tallies.leases().remembering(latest), tallies.slots(), tallies.loads(), tallies.mounts()),
                 removed,
-                decisions);
+                decisions,
+                committedAt);
     }
 
     /// Adds different objects of one kind from a snapshot. They keep their versions and times.
@@ -591,6 +609,6 @@ public final class View {
         List<Move<T>> moves = objects.stream()
                 .map(object -> move(Optional.empty(), kind.type().cast(object)))
                 .toList();
-        return new View(version, tablesAfter(kind, moves), tallies.after(moves), removed, decisions);
+        return new View(version, tablesAfter(kind, moves), tallies.after(moves), removed, decisions, committedAt);
     }
 }

@@ -1,19 +1,24 @@
 package io.panal.core.volume;
 
+import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Volumes that have one standby together, because tasks mount several of them. The strictest label of any counts
 /// for all.
@@ -95,7 +100,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return volumes.stream().anyMatch(volume -> VolumeSettings.of(volume).takesOverByItself());
     }
 
-    /// The age up to which the copy takes over by itself.
+    /// Returns the longest period whose writes an automatic failover may discard.
     public Duration acceptedLoss() {
         return volumes.stream()
                 .flatMap(volume -> VolumeSettings.of(volume).settings().find(Label.VOLUME_TAKEOVER_LOSS).stream())
@@ -114,9 +119,100 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return view.nodes().find(owner()).map(Node::isDown).orElse(true);
     }
 
-    /// Whether the owner cannot serve the data.
+    /// Returns whether the owner cannot serve the data.
     public boolean isLost(View view) {
-        return isOwnerAway(view)
-                || volumes.stream().anyMatch(volume -> volume.condition().state() == Volume.State.MISSING);
+        return findFault(view).filter(fault -> fault != Standby.Fault.IMPAIRED).isPresent();
+    }
+
+    /// Returns the worst fault of the owner; empty if it serves the volumes.
+    public Optional<Standby.Fault> findFault(View view) {
+        if (isOwnerAway(view)) {
+            return Optional.of(Standby.Fault.DOWN);
+        }
+        Optional<Volume.DiskFault> disk = volumes.stream()
+                .flatMap(volume -> VolumeWaits.findDiskFault(volume, view).stream())
+                .min(Comparator.naturalOrder());
+        if (disk.isPresent()) {
+            return Optional.of(
+                    disk.get() == Volume.DiskFault.FAILED ? Standby.Fault.DISK_FAILED : Standby.Fault.DISK_STALLED);
+        }
+        if (volumes.stream().anyMatch(volume -> volume.condition().state() == Volume.State.MISSING)) {
+            return Optional.of(Standby.Fault.FILES_MISSING);
+        }
+        return isImpaired(view) ? Optional.of(Standby.Fault.IMPAIRED) : Optional.empty();
+    }
+
+    /// A full disk and a cut overlay harm tasks that run. The node's other conditions only keep tasks from starting.
+    private boolean isImpaired(View view) {
+        return view.nodes().require(owner()).conditions().stream()
+                .filter(Condition::hindersTasks)
+                .anyMatch(condition -> condition.kind() == Condition.Kind.DISK
+                        || condition.kind() == Condition.Kind.PEERS
+                        || desiredTasks(view).anyMatch(StandbyGroup::awaitsStart));
+    }
+
+    private static boolean awaitsStart(Task task) {
+        TaskState state = task.status().state();
+        return state != TaskState.RUNNING
+                && state != TaskState.COMPLETE
+                && !task.status().hasProcess();
+    }
+
+    /// Returns the tasks that should run with the volumes, whether or not they have a node.
+    public Stream<Task> desiredTasks(View view) {
+        return volumes.stream()
+                .flatMap(volume -> view.mounts().usersOf(volume.name()).stream()
+                        .flatMap(user -> VolumeClaims.pinnedTo(volume.name(), user, view).stream()))
+                .filter(Task::isDesired);
+    }
+
+    /// Returns the tasks on the owner that may write to the volumes, including those of removed services.
+    public List<Task> writers(View view) {
+        return view.tasksOn(owner()).stream()
+                .filter(task -> task.isAssigned() && !task.isEnded() && writes(task, view))
+                .toList();
+    }
+
+    private boolean writes(Task task, View view) {
+        if (view.services().find(task.serviceId()).isPresent()) {
+            return VolumeClaims.uses(task, view).stream()
+                    .anyMatch(use -> use.isWritable() && group.names().contains(use.name()));
+        }
+        // Without its service, a template cannot be filled in, and may name any volume.
+        return view.revisionOf(task).spec().mounts().stream()
+                .anyMatch(mount -> !mount.readOnly()
+                        && (group.names().contains(mount.source())
+                                || mount.source().contains("{{")));
+    }
+
+    /// Returns the time after which no task can have written to the volumes; empty while one may.
+    public Optional<Instant> lastWriteAt() {
+        List<Instant> times = volumes.stream()
+                .flatMap(volume -> volume.standbys().lastWriteAt().stream())
+                .toList();
+        return times.size() < volumes.size() ? Optional.empty() : Optional.of(Collections.max(times));
+    }
+
+    /// Returns the period whose writes the standby may lack: from its copy to the last possible write.
+    ///
+    /// @return whole seconds, rounded up; zero if it lacks nothing
+    /// @throws java.util.NoSuchElementException if it has no whole copy
+    public Duration loss(Instant now) {
+        return lossSince(copy().orElseThrow().at(), now);
+    }
+
+    /// Returns the [#loss] of a copy that has all writes until `copiedAt`.
+    public Duration lossSince(Instant copiedAt, Instant now) {
+        long millis = Duration.between(copiedAt, lastWriteAt().orElse(now)).toMillis();
+        return Duration.ofSeconds(Math.max(0, Math.ceilDiv(millis, 1000)));
+    }
+
+    /// Returns whether a drain of the owner moves the volumes.
+    public boolean movesAtDrain() {
+        return volumes.stream().noneMatch(volume -> VolumeSettings.of(volume).staysAtDrain());
+    }
+
+    public StandbyGroup withVolumes(List<Volume> next) {
+        return new StandbyGroup(group, next, interval);
     }
 }

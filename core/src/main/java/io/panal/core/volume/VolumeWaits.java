@@ -1,5 +1,6 @@
 package io.panal.core.volume;
 
+import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
@@ -34,6 +35,32 @@ public final class VolumeWaits {
             case REMOVING -> Optional.of("volume %s is being removed".formatted(volume.name()));
             case EXPECTED, PRESENT -> Optional.empty();
         };
+    }
+
+    /// Returns how writes go wrong on a volume's file system or on its owner's data root.
+    ///
+    /// @return empty if both take writes, or if the owner is not ready
+    public static Optional<Volume.DiskFault> findDiskFault(Volume volume, View view) {
+        Optional<Node> owner = volume.owner().flatMap(view.nodes()::find).filter(node -> !node.isDown());
+        if (owner.isEmpty()) {
+            return Optional.empty();
+        }
+        return volume.condition().diskFault().or(() -> switch (owner.get()
+                .diskFault()
+                .map(Condition::subject)
+                .orElse("")) {
+            case Condition.UNWRITABLE -> Optional.of(Volume.DiskFault.FAILED);
+            case Condition.STALL -> Optional.of(Volume.DiskFault.STALLED);
+            default -> Optional.empty();
+        });
+    }
+
+    /// Explains that tasks wait for a volume's standby, because each would fail on the owner's disk.
+    public static Optional<String> explainFailedDisk(Volume volume, View view) {
+        if (volume.standby().isEmpty() || !findDiskFault(volume, view).equals(Optional.of(Volume.DiskFault.FAILED))) {
+            return Optional.empty();
+        }
+        return Optional.of(lost(volume, view, "is on %s, whose disk takes no writes: repair it, or"));
     }
 
     private static String lost(Volume volume, View view, String what) {

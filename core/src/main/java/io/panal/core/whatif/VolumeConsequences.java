@@ -3,10 +3,12 @@ package io.panal.core.whatif;
 import io.panal.core.fence.Fences;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.volumes.Takeovers;
+import io.panal.core.manager.volumes.Transfers;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Label;
 import io.panal.core.model.Problem.Subject;
 import io.panal.core.model.Service;
+import io.panal.core.model.Standby;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
@@ -102,7 +104,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                     .withTo(List.of(target.get()));
         }
         String move = "`panal volume move %s NODE`".formatted(volume.name());
-        return VolumeSettings.of(volume).movesAtDrain()
+        return Transfers.movesAtDrain(volume, scenario.before())
                 ? waiting("it stays on the node with its data, because the drain cannot move it")
                         .withCure(move + " moves it, or says why not")
                 : waiting("it stays on the node with its data")
@@ -110,7 +112,9 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
     }
 
     private Consequence withStandby(StandbyGroup group, Optional<String> heir) {
-        Duration age = age(group.copy().orElseThrow().at());
+        Duration age = group.lastWriteAt().isPresent()
+                ? group.loss(scenario.now())
+                : age(group.copy().orElseThrow().at());
         String standby = "its standby on "
                 + scenario.hostname(group.standby().orElseThrow().node());
         if (heir.isPresent()) {
@@ -125,7 +129,9 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
         Optional<String> obstacle =
                 scenario.hasQuorum() ? Takeovers.obstacle(group, scenario.after()) : Optional.of("the quorum is lost");
         String command = "run `panal volume takeover %s`".formatted(volume.name());
-        String effect = "%s is %s old, ".formatted(standby, shown(age));
+        String effect = group.lastWriteAt().isPresent()
+                ? "%s lacks %s, ".formatted(standby, Standby.describeLoss(age))
+                : "%s is %s old, ".formatted(standby, shown(age));
         if (obstacle.isPresent()) {
             return waiting(effect + "but cannot take over: " + obstacle.get())
                     .withDataAge(age)
@@ -138,9 +144,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                             .formatted(command, Label.VOLUME_TAKEOVER));
         }
         String reason = Takeovers.obstacleToAuto(
-                        group,
-                        scenario.after(),
-                        scenario.now().plus(Fences.LEASE).plus(Fences.MARGIN))
+                        group, scenario.after(), scenario.now().plus(Fences.LEASE))
                 .orElse("no task waits for it");
         return waiting(effect + "and does not take over by itself: " + reason)
                 .withDataAge(age)

@@ -23,7 +23,7 @@ class CustodyTest {
                         words.contains("moved") ? "transfer" : "",
                         List.of(),
                         words.contains("leaving")
-                                ? Optional.of(new VolumeOrder.Send("next", new Id<>("target"), true))
+                                ? Optional.of(new VolumeOrder.Send("next", new Id<>("target"), true, false))
                                 : Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),

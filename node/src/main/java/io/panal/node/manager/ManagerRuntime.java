@@ -399,9 +399,12 @@ public final class ManagerRuntime implements AutoCloseable {
             }
             case Upward.Farewell _ ->
                 runRequest(from, node, () -> carryOutAndRelease(from, new Command.FarewellNode(node)));
-            case Upward.Pausing _ -> {
-                if (pass(from, new ManagerEvent.Paused(node, session.session()), bytes)) {
+            case Upward.Pausing(boolean isFailure) -> {
+                boolean isPassed = pass(from, new ManagerEvent.Paused(node, session.session()), bytes);
+                if (isPassed && isFailure) {
                     from.send(Codec.BINARY.write(new Downward.Released()));
+                } else if (isPassed) {
+                    runRequest(from, node, () -> carryOutAndRelease(from, new Command.AnnounceStop(node)));
                 }
             }
             case Upward.Parting _ -> runRequest(from, node, () -> carryOutAndRelease(from, new Command.PartNode(node)));
@@ -555,11 +558,13 @@ public final class ManagerRuntime implements AutoCloseable {
         try {
             Response response = ask(command, TIMEOUT);
             nodeLog.log(INFO, "node is leaving or shutting down command=" + command, () -> "answer=" + response);
+            if (!(response instanceof Response.Done)) {
+                // The node repeats its announcement to the next leader.
+                return;
+            }
             // A manager's removal may need its vote. If the leader changes meanwhile, it asks the next one.
             if (command instanceof Command.FarewellNode(Id<Node> gone)
-                    && !(response instanceof Response.Done
-                            && state.await(view -> !isLeaving(gone, view), TIMEOUT)
-                            && isDownAfter(command, gone))) {
+                    && !(state.await(view -> !isLeaving(gone, view), TIMEOUT) && isDownAfter(command, gone))) {
                 return;
             }
             from.send(Codec.BINARY.write(new Downward.Released()));

@@ -6,6 +6,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
 import io.panal.consensus.link.ByteStream;
+import io.panal.containers.fence.TaskFences;
 import io.panal.containers.lifecycle.ContainerEvent;
 import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Upward;
@@ -22,6 +23,7 @@ import io.panal.core.model.Node;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.SwarmAttachments;
 import io.panal.node.host.EventFeed;
@@ -50,6 +52,9 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     /// For the other nodes to stop sending new connections to this one's tasks.
     private static final Duration WITHDRAWAL_DELAY = Duration.ofSeconds(1);
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(1);
+    /// A node with fenced tasks waits for an election too: if its stop stays unknown, a failover discards writes.
+    private static final Duration FENCED_STOP_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(20);
@@ -284,7 +289,10 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     public void announceShutdown() {
         membership.inside().filter(now -> !isAlone(now)).ifPresent(now -> {
             try {
-                if (!now.agent().announce(new Upward.Parting(), SHUTDOWN_TIMEOUT)) {
+                if (!now.agent()
+                        .announce(
+                                new Upward.Parting(),
+                                now.agent().work().fences().hasLeases() ? FENCED_STOP_TIMEOUT : SHUTDOWN_TIMEOUT)) {
                     LOG.log(
                             WARNING,
                             "could not notify the swarm of shutdown; this node will be marked down by timeout");
@@ -298,11 +306,20 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     /// Tells the swarm that the daemon restarts, as for an upgrade, and that its containers continue to run.
-    public void announceRestart() {
+    ///
+    /// @param isFailure whether the daemon cannot continue; its fenced tasks then get no extended lease
+    public void announceRestart(boolean isFailure) {
         membership.inside().filter(now -> !isAlone(now)).ifPresent(now -> {
+            TaskFences fences = now.agent().work().fences();
+            Deadline end = Deadline.after(fences.hasLeases() && !isFailure ? FENCED_STOP_TIMEOUT : RESTART_TIMEOUT);
             try {
-                if (!now.agent().announce(new Upward.Pausing(), RESTART_TIMEOUT)) {
+                if (!now.agent().announce(new Upward.Pausing(isFailure), end.left())) {
                     LOG.log(INFO, "could not notify the leader that this daemon stops");
+                }
+                if (!isFailure && !fences.extendForStop(end)) {
+                    LOG.log(
+                            WARNING,
+                            "no leader has extended the leases; fenced tasks stop unless the daemon is back in 25 s");
                 }
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();

@@ -14,11 +14,13 @@ import io.panal.volumes.keeper.VolumeKeeper;
 import io.panal.volumes.transfer.CopyRefusedException;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
 /// Joins a [VolumeKeeper] to this host's containers, images and port for transfers.
-public record KeptVolumes(Volumes volumes, ContainerServices host, SharedImages shared, ImageSource images)
+public record KeptVolumes(
+        Volumes volumes, ContainerServices host, SharedImages shared, ImageSource images, Path execRoot)
         implements KeeperHost {
     @Override
     public Containers containers() {

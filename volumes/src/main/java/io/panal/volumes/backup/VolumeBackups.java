@@ -118,15 +118,21 @@ public final class VolumeBackups {
 
     /// A sender that runs the volume's command `flush`.
     public VolumeSender sender(Path data, VolumeSettings settings, Path scratch) {
-        VolumeSender.Flush flush = () -> {
-            try (Workplace work = Workplace.in(root, commands)) {
-                commands.flush(data, settings.text(Label.VOLUME_FLUSH), work.note());
-            } catch (IOException failed) {
-                throw new CopyRefusedException(String.valueOf(failed.getMessage()));
-            }
-        };
+        VolumeSender.Flush flush = () -> flush(data, settings);
         return new VolumeSender(
                 data, scratch, settings.text(Label.VOLUME_FLUSH).isEmpty() ? Optional.empty() : Optional.of(flush));
+    }
+
+    /// Runs the volume's flush command in its container, if it has that label.
+    public void flush(Path data, VolumeSettings settings) throws IOException, InterruptedException {
+        if (settings.text(Label.VOLUME_FLUSH).isEmpty()) {
+            return;
+        }
+        try (Workplace work = Workplace.in(root, commands)) {
+            commands.flush(data, settings.text(Label.VOLUME_FLUSH), work.note());
+        } catch (IOException failed) {
+            throw new CopyRefusedException(String.valueOf(failed.getMessage()));
+        }
     }
 
     /// Runs work while no container of the volumes runs. Pauses take turns, and [#recover] ends a killed daemon's.

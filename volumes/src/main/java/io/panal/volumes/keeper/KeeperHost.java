@@ -7,6 +7,7 @@ import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.VolumeOrder;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
@@ -15,6 +16,9 @@ public interface KeeperHost {
     Volumes volumes();
 
     Containers containers();
+
+    /// Returns the daemon's exec root, which is usually in memory and so outlasts a disk's failure.
+    Path execRoot();
 
     /// A container after its start, if that is under way.
     Container settled(String id) throws IOException;

@@ -92,9 +92,13 @@ final class Senders {
                 name,
                 container ->
                         request.pass() == Pass.LAST || container.plan().origin().owner() instanceof Owner.User);
+        boolean hasFailedDisk = copies.findWriteFailure().isPresent();
         Sending sending = sendings.computeIfAbsent(
                 copies.outgoing(request.volume(), request.transfer()),
-                scratch -> new Sending(backups.sender(copies.data(name), VolumeSettings.of(order.labels()), scratch)));
+                scratch -> new Sending(backups.sender(
+                        copies.data(name),
+                        VolumeSettings.of(hasFailedDisk ? Map.of() : order.labels()),
+                        hasFailedDisk ? copies.offDisk(scratch) : scratch)));
         return socket -> sending.send(request.pass(), socket);
     }
 

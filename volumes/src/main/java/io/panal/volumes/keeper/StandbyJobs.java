@@ -48,7 +48,8 @@ final class StandbyJobs {
 
     private record Delete(List<Id<Volume>> volumes) implements Goal {}
 
-    private record Renew(List<Id<Volume>> volumes, long round, VolumeOrder.FromNode source) implements Goal {}
+    private record Renew(List<Id<Volume>> volumes, long round, VolumeOrder.FromNode source, boolean isLast)
+            implements Goal {}
 
     /// @param earlier the failure of the attempt before, which stands until this one has ended
     private record Run<T>(T goal, Job job, Stopwatch age, Optional<VolumeReports.Failed> earlier) {
@@ -155,7 +156,8 @@ final class StandbyJobs {
                 .filter(keep -> keep.round() > 0)
                 .findFirst()
                 .flatMap(keep -> keep.source()
-                        .map(source -> new Renew(volumes(group, VolumeOrder.KeepStandby.class), keep.round(), source)));
+                        .map(source -> new Renew(
+                                volumes(group, VolumeOrder.KeepStandby.class), keep.round(), source, keep.isLast())));
     }
 
     /// @return the run for this goal; empty while the one before it ends
@@ -254,14 +256,20 @@ final class StandbyJobs {
 
     private VolumeReports.News renew(String id, Renew goal) throws IOException, InterruptedException {
         StandbyCopy standby = copies.standby(id);
+        Optional<String> diskFailure = copies.findWriteFailure();
+        if (diskFailure.isPresent()) {
+            // As with a full disk, the leader then looks for another node.
+            return new VolumeReports.RoundFailed(
+                    id, goal.round(), "its disk takes no writes: " + diskFailure.get(), true);
+        }
         List<String> volumes = goal.volumes().stream().map(Id::value).toList();
         boolean hasRound = goal.volumes().stream().anyMatch(volume -> isWhole(id, volume));
         if (!hasRound || standby.lastRound().number() < goal.round()) {
             for (Id<Volume> volume : goal.volumes()) {
                 copies.unmarkWhole(copies.incoming(volume, id));
             }
-            try (Socket socket =
-                    receptions.connect(goal.source(), new StandbySources.Request(id, goal.round()).text())) {
+            try (Socket socket = receptions.connect(
+                    goal.source(), new StandbySources.Request(id, goal.round(), goal.isLast()).text())) {
                 standby.receive(goal.round(), volumes, socket);
             } catch (CopyRefusedException refused) {
                 return new VolumeReports.RoundFailed(
@@ -272,7 +280,8 @@ final class StandbyJobs {
         if (last.number() != goal.round() || !last.volumes().containsAll(volumes)) {
             throw new IOException("the standby has made round %d already, for another order".formatted(last.number()));
         }
-        return new VolumeReports.RoundDone(id, last.number(), last.capturedAfter(), last.pause());
+        return new VolumeReports.RoundDone(
+                id, last.number(), last.capturedAfter(), last.pause(), "", standby.isEmpty());
     }
 
     private VolumeReports.News pull(String id, Set<TaskImage> images) throws InterruptedException {

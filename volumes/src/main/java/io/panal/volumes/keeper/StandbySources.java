@@ -4,7 +4,9 @@ import io.panal.containers.specification.Subvolumes;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.VolumeSettings;
 import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.Held;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
@@ -31,7 +33,8 @@ import java.util.stream.Stream;
 
 /// Sends rounds of this node's volumes to their standbys. Thread-safe.
 final class StandbySources {
-    private static final Pattern REQUEST = Pattern.compile("(\\w+) (\\d{1,18}) ROUND");
+    private static final Pattern REQUEST = Pattern.compile("(\\w+) (\\d{1,18}) (FINAL )?ROUND");
+    private static final String RESCUE = " rescue";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration THAW_TIMEOUT = Duration.ofSeconds(5);
     /// How long the standby's node waits for this one to get the same orders.
@@ -58,17 +61,19 @@ final class StandbySources {
     }
 
     /// What the standby's node asks for.
-    record Request(String standby, long round) {
+    ///
+    /// @param isLast whether the round ends a handover
+    record Request(String standby, long round, boolean isLast) {
         /// @return empty for another kind of request
         static Optional<Request> parse(String text) {
             Matcher parts = REQUEST.matcher(text);
             return parts.matches()
-                    ? Optional.of(new Request(parts.group(1), Long.parseLong(parts.group(2))))
+                    ? Optional.of(new Request(parts.group(1), Long.parseLong(parts.group(2)), parts.group(3) != null))
                     : Optional.empty();
         }
 
         String text() {
-            return standby + " " + round + " ROUND";
+            return standby + " " + round + (isLast ? " FINAL ROUND" : " ROUND");
         }
     }
 
@@ -89,7 +94,8 @@ final class StandbySources {
         standbys.forEach((id, standby) -> {
             standby.latest.get().filter(sending -> !sending.isAllowed()).ifPresent(Sending::cancel);
             if (!standby.turn.isLocked()
-                    && served.stream().noneMatch(each -> each.serve().standby().equals(id))) {
+                    && served.stream()
+                            .noneMatch(each -> id.startsWith(each.serve().standby()))) {
                 standbys.remove(id);
             }
         });
@@ -117,18 +123,25 @@ final class StandbySources {
     /// @throws IOException if no order allows the request
     VolumeKeeper.Response respond(Id<Node> target, Request request) throws IOException, InterruptedException {
         Predicate<Served> isRequested = each -> each.serve().standby().equals(request.standby())
-                && each.serve().to().equals(target);
-        Served _ = await(isRequested);
+                && each.serve().to().equals(target)
+                && (!request.isLast() || (each.serve().isLast() && each.serve().round() == request.round()));
+        boolean isRescue = isRescue(await(isRequested), request);
         return socket -> {
-            Standby standby = standbys.computeIfAbsent(request.standby(), _ -> new Standby());
-            var sending = new Sending(standby, isRequested, request.round(), socket);
+            // A regular round may hang on the disk, with its lock.
+            Standby standby =
+                    standbys.computeIfAbsent(request.standby() + (isRescue ? RESCUE : ""), _ -> new Standby());
+            var sending = new Sending(standby, isRequested, request, socket);
             standby.latest.getAndSet(Optional.of(sending)).ifPresent(Sending::cancel);
             try (var _ = Held.lockInterruptibly(standby.turn)) {
-                RoundSender.send(socket, sending);
+                sending.run();
             } finally {
                 standby.latest.updateAndGet(latest -> latest.filter(other -> !other.equals(sending)));
             }
         };
+    }
+
+    private static boolean isRescue(Served volume, Request request) {
+        return request.isLast() && volume.serve().handover().equals(Optional.of(VolumeOrder.HandoverRound.RESCUE));
     }
 
     private Served await(Predicate<Served> test) throws IOException, InterruptedException {
@@ -147,13 +160,31 @@ final class StandbySources {
         private final Standby standby;
         private final Predicate<Served> isRequested;
         private final long round;
+        private final Request request;
+        private final List<Path> offDisk = new CopyOnWriteArrayList<>();
         private final Socket socket;
 
-        Sending(Standby standby, Predicate<Served> isRequested, long round, Socket socket) {
+        Sending(Standby standby, Predicate<Served> isRequested, Request request, Socket socket) {
             this.standby = standby;
             this.isRequested = isRequested;
-            this.round = round;
+            this.request = request;
+            this.round = request.round();
             this.socket = socket;
+        }
+
+        void run() throws IOException, InterruptedException {
+            try {
+                RoundSender.send(socket, this);
+            } finally {
+                for (Path scratch : offDisk) {
+                    FileTrees.delete(scratch);
+                }
+            }
+        }
+
+        @Override
+        public boolean isStopped() {
+            return request.isLast();
         }
 
         boolean isAllowed() {
@@ -177,8 +208,20 @@ final class StandbySources {
         public RoundSender.Place find(String volume) throws IOException, InterruptedException {
             Served found =
                     await(isRequested.and(each -> each.order().volume().value().equals(volume)));
-            Path scratch = scratch(found);
-            if (standby.scratches.getOrDefault(scratch, 0L) != found.order().epoch()) {
+            String name = found.order().name();
+            boolean isRescue = isRescue(found, request);
+            if (request.isLast()) {
+                // A faulty node may not notice the end of a task that its fence has killed.
+                copies.refuseRunning(name, container -> !(isRescue && container.isOfTask()));
+            } else if (found.serve().handover().isPresent()) {
+                backups.flush(copies.data(name), VolumeSettings.of(found.order().labels()));
+            }
+            Path scratch = isRescue ? copies.offDisk(scratch(found)) : scratch(found);
+            if (isRescue) {
+                FileTrees.delete(scratch);
+                offDisk.add(scratch);
+            } else if (standby.scratches.getOrDefault(scratch, 0L)
+                    != found.order().epoch()) {
                 Subvolumes.delete(scratch);
                 standby.scratches.put(scratch, found.order().epoch());
             }

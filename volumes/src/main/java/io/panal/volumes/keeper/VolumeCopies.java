@@ -16,6 +16,8 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
 import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.system.SingleUseThread;
+import io.panal.kernel.system.WriteProbe;
 import io.panal.volumes.transfer.Space;
 import io.panal.volumes.transfer.StandbyCopy;
 import java.io.IOException;
@@ -109,13 +111,41 @@ public final class VolumeCopies {
 
     /// The room for standbys.
     long freeBytes() throws IOException {
-        FileStore disk = Files.getFileStore(Files.createDirectories(volumes.root()));
+        // On a frozen disk, even the attempt to create an existing directory waits.
+        FileStore disk = Files.getFileStore(
+                Files.isDirectory(volumes.root()) ? volumes.root() : Files.createDirectories(volumes.root()));
         return Math.max(0, disk.getUsableSpace() - Space.OF_STANDBY.reserve(disk));
     }
 
     /// For the files that sending a volume needs.
     Path outgoing(Id<Volume> volume, String transfer) {
         return volumes.root().resolve(".outgoing").resolve(volume + "-" + transfer);
+    }
+
+    /// Returns the directory that replaces one of [#outgoing] while the disk takes no writes.
+    Path offDisk(Path outgoing) {
+        return host.execRoot().resolve("outgoing").resolve(outgoing.getFileName());
+    }
+
+    /// Returns why the disk of the volumes refuses writes; empty if it does not.
+    Optional<String> findWriteFailure() throws IOException {
+        return SingleUseThread.run(() -> WriteProbe.findFailure(volumes.root()));
+    }
+
+    /// Returns whether a volume that has failed over to this node is still as its standby's last round left it.
+    ///
+    /// @param isLast whether the result must stay true
+    /// @throws IOException if it must, and a container runs with the volume
+    boolean isUnwritten(VolumeOrder order, boolean isLast) throws IOException {
+        String name = order.name();
+        if (isLast) {
+            refuseRunning(name, _ -> true);
+        }
+        boolean isInstalled = Files.notExists(incoming(order.volume(), ((VolumeOrder.Own) order.role()).arrival()));
+        if (!isInstalled || Files.notExists(volumes.root().resolve(name))) {
+            return true;
+        }
+        return SingleUseThread.run(() -> StandbyCopy.isUnchanged(volumes.root().resolve(name)));
     }
 
     Optional<Claim> claim(String name) throws IOException {

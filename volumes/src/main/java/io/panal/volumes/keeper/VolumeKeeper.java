@@ -68,6 +68,7 @@ public final class VolumeKeeper implements AutoCloseable {
     private final BackupJobs backups;
     private final StandbyJobs standbys;
     private final StandbySources sources;
+    private final VolumeDisks disks = new VolumeDisks();
     private final Semaphore wakeUps = new Semaphore(0);
     private final Map<Work, Job> jobs = new ConcurrentHashMap<>();
     private final AtomicLong begun = new AtomicLong();
@@ -200,7 +201,8 @@ public final class VolumeKeeper implements AutoCloseable {
                         && round.owned().get(order.name()) instanceof VolumeReports.Kept)
                 .filter(order -> send(order)
                         .filter(send -> send.transfer().equals(request.transfer())
-                                && send.to().equals(target))
+                                && send.to().equals(target)
+                                && !send.isFailback())
                         .filter(send -> send.isLast() || request.pass() == Pass.FIRST)
                         .isPresent())
                 .findFirst();
@@ -247,6 +249,7 @@ public final class VolumeKeeper implements AutoCloseable {
                 boolean isBusy = jobs.values().stream().anyMatch(Job::isRunning)
                         || backups.isBusy()
                         || standbys.isBusy()
+                        || disks.isBusy()
                         || reports.reports().stream()
                                 .anyMatch(report -> report.news() instanceof VolumeReports.Waiting);
                 pause = isBusy ? BUSY_PAUSE : IDLE_PAUSE;
@@ -296,13 +299,15 @@ public final class VolumeKeeper implements AutoCloseable {
         Map<String, VolumeReports.News> owned = new TreeMap<>();
         List<VolumeReports.Report> reports = new ArrayList<>();
         for (VolumeOrder order : present) {
-            Optional<VolumeReports.News> news = follow(order);
+            Optional<Volume.DiskFault> diskFault = findDiskFault(order);
+            Optional<VolumeReports.News> news = follow(order, diskFault);
             if (order.role() instanceof VolumeOrder.Own) {
                 news.ifPresent(latest -> owned.put(order.name(), latest));
             }
             Optional<Work> work = work(order, works);
             Stream.concat(work.map(jobs::get).flatMap(Job::news).stream(), news.stream())
-                    .forEach(each -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), each)));
+                    .forEach(each ->
+                            reports.add(new VolumeReports.Report(order.volume(), order.epoch(), each, diskFault)));
         }
         sources.follow(present.stream()
                 .filter(order -> owned.get(order.name()) instanceof VolumeReports.Kept)
@@ -332,8 +337,16 @@ public final class VolumeKeeper implements AutoCloseable {
         return freeBytes;
     }
 
+    private Optional<Volume.DiskFault> findDiskFault(VolumeOrder order) {
+        boolean hasCopy = order.role() instanceof VolumeOrder.Own || order.role() instanceof VolumeOrder.Hold;
+        return hasCopy
+                ? disks.findFault(copies.data(order.name()))
+                        .or(() -> disks.findFault(host.volumes().root()))
+                : Optional.empty();
+    }
+
     /// @return empty if there is nothing to report
-    private Optional<VolumeReports.News> follow(VolumeOrder order) {
+    private Optional<VolumeReports.News> follow(VolumeOrder order, Optional<Volume.DiskFault> diskFault) {
         Optional<String> delay = standbys.delay(order);
         if (delay.isPresent()) {
             return delay.map(VolumeReports.Waiting::new);
@@ -341,7 +354,8 @@ public final class VolumeKeeper implements AutoCloseable {
         try {
             for (int steps = 0; steps < STEPS_MAX; steps++) {
                 Custody.Held held = copies.held(order);
-                switch (Custody.next(order, held)) {
+                Custody.Step step = Custody.next(order, held);
+                switch (skipsMark(step, diskFault) ? Custody.Step.KEPT : step) {
                     case CLAIM -> {
                         carrier.refuseUncarried(order.name(), order.labels());
                         copies.claim(order);
@@ -374,6 +388,13 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
+    /// Returns whether to do without the mark that freezes a volume: a failed disk takes neither the mark nor a
+    /// container's writes.
+    private static boolean skipsMark(Custody.Step step, Optional<Volume.DiskFault> diskFault) {
+        return diskFault.equals(Optional.of(Volume.DiskFault.FAILED))
+                && (step == Custody.Step.FREEZE || step == Custody.Step.THAW);
+    }
+
     /// Adds the long work that an order asks for to `works`.
     private Optional<Work> work(VolumeOrder order, Map<Work, Job.Work> works) {
         if (order.role() instanceof VolumeOrder.Receive receive && receive.phase() != Volume.Phase.STOPPING) {
@@ -381,8 +402,16 @@ public final class VolumeKeeper implements AutoCloseable {
             works.put(work, news -> receptions.receive(order, receive, news));
             return Optional.of(work);
         }
-
-        return Optional.empty();
+        return send(order).filter(VolumeOrder.Send::isFailback).map(send -> {
+            var work = new Work(
+                    order.volume(), send.transfer(), send.isLast() ? Volume.Phase.FINISHING : Volume.Phase.COPYING);
+            works.put(
+                    work,
+                    _ -> copies.isUnwritten(order, send.isLast())
+                            ? new VolumeReports.Copied(work.id(), work.phase(), new Volume.Progress(0, 0, true))
+                            : new VolumeReports.Failed(work.id(), "the volume was written to"));
+            return work;
+        });
     }
 
     /// Work on a volume begins only after the work before it has ended.

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /// One round of one volume on its own node; [Journal] is the other side.
 ///
@@ -139,6 +140,19 @@ final class Capture {
         /// Two scans with the same version show the volume as it was between them. Empty if a file is too young.
         Optional<Sum> version() {
             return isWatched ? Optional.of(version) : Optional.empty();
+        }
+
+        /// Checks that no file has changed since this scan met it.
+        ///
+        /// @throws IOException if one has, so that the scan does not show one moment
+        void requireUnchanged() throws IOException {
+            Sum[] present = {Sum.ZERO};
+            BiConsumer<byte[], FileHandle.Inode> add =
+                    (_, inode) -> present[0] = present[0].plus(SettledTrees.version(inode));
+            tree.walk((path, file) -> add.accept(path, file.inode()), Optional.of(add));
+            if (!present[0].equals(version)) {
+                throw new IOException("something on its node still writes to the volume: stop that");
+            }
         }
 
         /// Whether the standby is like the volume already.

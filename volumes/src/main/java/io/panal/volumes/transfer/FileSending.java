@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.images.archive.ListBudget;
 import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.OpenFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -186,6 +187,9 @@ final class FileSending implements AutoCloseable {
         if (file.facts().isRegular()) {
             try (OpenFile content = OpenFile.reading(file)) {
                 content.writeBack();
+            } catch (KernelException failedDisk) {
+                // The file is then read each time, which shows whether it still can be.
+                return false;
             }
         }
         return true;

@@ -28,6 +28,12 @@ record Inventory(Path place) {
         }
     }
 
+    /// Returns whether a sum was saved, and no file was added, deleted or written to since.
+    boolean isUnchanged() throws IOException {
+        Optional<byte[]> saved = file().read();
+        return saved.isPresent() && Arrays.equals(saved.get(), sum());
+    }
+
     private DurableFile file() {
         return new DurableFile(place.resolve("inventory"));
     }

@@ -42,6 +42,9 @@ public final class RoundSender {
         /// @throws IOException if the other node may not have this volume
         Place find(String volume) throws IOException, InterruptedException;
 
+        /// Returns whether all tasks of the volumes have ended, so that one scan without a pause is enough.
+        boolean isStopped();
+
         /// Waits until the tasks may be paused.
         void awaitPermission() throws IOException, InterruptedException;
 
@@ -85,7 +88,11 @@ public final class RoundSender {
     private void run(Blocks blocks) throws IOException, InterruptedException {
         boolean isWhole = begin(blocks);
         scanRunning();
-        if (!(isWhole && scans.stream().allMatch(Capture.Scan::isUnchanged)) && !holdsStill()) {
+        if (source.isStopped()) {
+            for (Capture.Scan scan : scans) {
+                scan.requireUnchanged();
+            }
+        } else if (!(isWhole && scans.stream().allMatch(Capture.Scan::isUnchanged)) && !holdsStill()) {
             boolean hasSnapshots = true;
             for (Part part : parts) {
                 hasSnapshots &= Subvolumes.isSubvolume(part.place().data());

@@ -72,6 +72,11 @@ public final class StandbyCopy {
         return Files.exists(place.resolve(MARK));
     }
 
+    /// Returns whether the files are still those of the last round, also after the directory has become a volume.
+    public static boolean isUnchanged(Path place) throws IOException {
+        return new Inventory(place).isUnchanged();
+    }
+
     /// Makes a directory no standby any more, as before it is deleted.
     public static void giveUp(Path place) throws IOException {
         new DurableFile(place.resolve(MARK)).remove();
@@ -90,6 +95,14 @@ public final class StandbyCopy {
 
     public Round lastRound() throws IOException {
         return state().round();
+    }
+
+    /// Returns whether the last round has found no file in any of its volumes.
+    public boolean isEmpty() throws IOException {
+        State state = state();
+        return state.volumes().entrySet().stream()
+                .noneMatch(volume -> state.round().volumes().contains(volume.getKey())
+                        && volume.getValue().isFilled());
     }
 
     /// The volumes that have had a round, and whose copies nobody has deleted or emptied.

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.containers.specification.Subvolumes;
 import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.system.WriteProbe;
 import io.panal.kernel.testing.RequiresRoot;
 import io.panal.volumes.transfer.Copies.Connection;
 import io.panal.volumes.transfer.Copies.Side;
@@ -48,6 +49,7 @@ class StandbyCopyTest {
     private Pause.Work beforePause = () -> {};
     private Pause.Work afterPause = () -> {};
     private Wire.Work afterStep = () -> {};
+    private boolean isStopped;
     private int pauses;
     private long rounds;
 
@@ -100,7 +102,16 @@ class StandbyCopyTest {
     private final class Source implements RoundSender.Source {
         @Override
         public RoundSender.Place find(String volume) {
-            return new RoundSender.Place(data(volume), data(volume).resolveSibling("scratch"));
+            return new RoundSender.Place(
+                    data(volume),
+                    isStopped
+                            ? disks.resolve("scratch-" + volume)
+                            : data(volume).resolveSibling("scratch"));
+        }
+
+        @Override
+        public boolean isStopped() {
+            return isStopped;
         }
 
         @Override
@@ -403,5 +414,26 @@ class StandbyCopyTest {
         }
         Change.END.write(out, "");
         out.write(new byte[25]);
+    }
+
+    @Test
+    void aLastRoundReadsADiskThatTakesNoWrites() throws Exception {
+        disks("ext4", "ext4");
+        python(data("a"), Copies.EVERYTHING);
+        round();
+        python(data("a"), Copies.CHANGES);
+        assertThat(WriteProbe.findFailure(data("a"))).isEmpty();
+        run(disks, "sh", "-ec", "sync -f from; mount -o remount,abort,errors=remount-ro from");
+        assertThat(WriteProbe.findFailure(data("a"))).contains("read-only file system");
+        isStopped = true;
+        pauses = 0;
+
+        round();
+
+        assertEqual();
+        assertThat(pauses).isZero();
+        assertThat(StandbyCopy.isUnchanged(disks.resolve("to/a"))).isTrue();
+        python(disks.resolve("to/a/_data"), "put('row', b'x')");
+        assertThat(StandbyCopy.isUnchanged(disks.resolve("to/a"))).isFalse();
     }
 }

@@ -35,6 +35,7 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
 
     /// @param hostname empty if no node suits
     /// @param copiedAt empty until it has a whole copy
+    /// @param lossSeconds the period whose writes it may lack; -1 while a task may write
     /// @param isFit whether it could take over if the volume's node were lost
     /// @param takeoverEpoch the volume's epoch if a user may let it take over now; otherwise 0
     /// @param trouble why it could not take over, or why its last round has failed
@@ -42,6 +43,7 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
             String node,
             String hostname,
             String copiedAt,
+            long lossSeconds,
             long intervalSeconds,
             boolean isAutomatic,
             boolean isFit,
@@ -98,7 +100,9 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
                 volume.text("CreatedAt"),
                 volume.texts("Services"),
                 new Moves(
-                        labels.getOrDefault(Label.VOLUME_MOVE.key(), "").equals("drain"),
+                        volume.isTrue("MovesAtDrain")
+                                || labels.getOrDefault(Label.VOLUME_MOVE.key(), "")
+                                        .equals("drain"),
                         volume.has("Transfer") ? transfer(volume.tree("Transfer")) : null,
                         outcome(volume.tree("LastTransfer"), isReader)),
                 backups(volume, isReader),
@@ -111,6 +115,7 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
                 standby.text("NodeID"),
                 standby.text("Hostname"),
                 standby.text("CopiedAt"),
+                standby.has("LossSeconds") ? standby.number("LossSeconds") : -1,
                 standby.number("IntervalSeconds"),
                 standby.isTrue("IsAutomatic"),
                 standby.text("Obstacle").isEmpty(),

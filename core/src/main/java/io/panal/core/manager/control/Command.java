@@ -66,6 +66,9 @@ public sealed interface Command {
     /// A node's host shuts down, with all its containers.
     record PartNode(Id<Node> id) implements Command {}
 
+    /// Records that a node's daemon stops in order, while its containers keep running.
+    record AnnounceStop(Id<Node> id) implements Command {}
+
     /// A node leaves the swarm (`docker swarm leave`).
     record FarewellNode(Id<Node> id) implements Command {}
 

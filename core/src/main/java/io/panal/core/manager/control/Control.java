@@ -33,6 +33,7 @@ public final class Control {
             case Command.AdmitNode admit -> NodeControl.admit(admit, turn);
             case Command.EnlistMember enlist -> NodeControl.enlist(enlist, turn);
             case Command.PartNode part -> NodeControl.part(part, turn);
+            case Command.AnnounceStop stop -> NodeControl.announceStop(stop, turn);
             case Command.FarewellNode farewell -> NodeControl.farewell(farewell, turn, members);
             case Command.UpdateNode update -> NodeControl.update(update, turn, members);
             case Command.RemoveNode remove -> NodeControl.remove(remove, turn, members);

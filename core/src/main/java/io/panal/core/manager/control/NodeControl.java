@@ -67,7 +67,19 @@ final class NodeControl {
             return Responses.missing("node", command.id());
         }
         GuestControl.leave(command.id(), turn);
-        turn.put(node.get().heard(Node.State.DOWN, Node.Reason.SHUTTING_DOWN, "the node's host was shut down"));
+        turn.put(node.get()
+                .heard(Node.State.DOWN, Node.Reason.SHUTTING_DOWN, "the node's host was shut down")
+                .withStopAnnouncedAt(Optional.of(turn.now())));
+        return Responses.done(command.id());
+    }
+
+    /// Starts the grace period in which no standby takes over from the node.
+    static Response announceStop(Command.AnnounceStop command, Turn turn) {
+        Optional<Node> node = turn.view().nodes().find(command.id());
+        if (node.isEmpty()) {
+            return Responses.missing("node", command.id());
+        }
+        turn.put(node.get().withStopAnnouncedAt(Optional.of(turn.now())));
         return Responses.done(command.id());
     }
 

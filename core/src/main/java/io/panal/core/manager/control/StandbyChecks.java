@@ -158,7 +158,7 @@ final class StandbyChecks {
                     .find(Label.VOLUME_TAKEOVER_LOSS)
                     .filter(loss -> loss.compareTo(usual) < 0)
                     .ifPresent(_ -> warnings.add(
-                            "the standby of volume %s may be %d s old when the fence lets it take over, and then waits for you: raise %s"
+                            "the standby of volume %s may lack %d s of writes when the fence lets it take over, and then waits for you: raise %s"
                                     .formatted(use.name(), usual.toSeconds(), Label.VOLUME_TAKEOVER_LOSS)));
         }
         if (!uses.isEmpty()) {

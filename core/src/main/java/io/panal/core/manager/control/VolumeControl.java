@@ -264,7 +264,7 @@ final class VolumeControl {
         if (reason.isPresent()) {
             return new Response.Conflict(reason.get());
         }
-        Takeovers.commit(StandbyGroup.of(volume, turn.view()).orElseThrow(), takeover.id(), turn);
+        Takeovers.request(StandbyGroup.of(volume, turn.view()).orElseThrow(), takeover.id(), turn);
         return begun(takeover.id());
     }
 

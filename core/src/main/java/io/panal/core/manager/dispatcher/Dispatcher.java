@@ -2,6 +2,7 @@ package io.panal.core.manager.dispatcher;
 
 import io.panal.core.Jumps;
 import io.panal.core.agent.Assignments;
+import io.panal.core.fence.Fences;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
 import io.panal.core.manager.ManagerEvent.Reported;
@@ -42,6 +43,7 @@ public final class Dispatcher {
     public record Concern(Map<Id<Node>, List<Id<Task>>> nodes, Map<Id<Network>, Touched> networks, boolean everyNode) {}
 
     private static final String SILENT = "heartbeat failure";
+    private static final String STOPPED = "its daemon was stopped";
 
     /// A new leader allows this time for each node's TLS handshake and reports, because all nodes connect at
     /// once. It exceeds the default of three heartbeats from 500 nodes on.
@@ -74,6 +76,10 @@ public final class Dispatcher {
     private Instant resumed;
     private Instant lastArrival = Instant.EPOCH;
     private Jumps jumps = Jumps.NONE;
+
+    /// Whether planned stops had cost the swarm its leader before this term; empty until the first turn. Other
+    /// nodes that stopped for the same work could then announce that to nobody.
+    private Optional<Boolean> followsPlannedStop = Optional.empty();
 
     /// The version of the last state for which all affected nodes were marked.
     private long version = -1;
@@ -254,6 +260,10 @@ public final class Dispatcher {
     /// Adds reports to the draft, and marks silent nodes as down.
     public void reconcile(Turn turn) {
         turn.hearsOnly(node -> sessions.containsKey(node) && !quiet.contains(node));
+        if (followsPlannedStop.isEmpty()) {
+            followsPlannedStop =
+                    Optional.of(turn.draft().base().managers().stream().anyMatch(Node::isInPlannedStop));
+        }
         inbox.reconcile(turn);
         turn.worksForAll();
         leases.reconcile(turn);
@@ -281,7 +291,9 @@ public final class Dispatcher {
             if (turn.draft().size() >= most) {
                 return false;
             }
-            if (node.status().is(Node.Reason.SHUTTING_DOWN)) {
+            if (!plannedStopEnd(node).isAfter(turn.now())) {
+                turn.put(node.withStopAnnouncedAt(Optional.empty()));
+            } else if (node.status().is(Node.Reason.SHUTTING_DOWN)) {
                 if (!shutDownAt(node, grace).isAfter(turn.now())) {
                     turn.put(node.heard(Node.State.DOWN, node.status().message()));
                 }
@@ -289,7 +301,14 @@ public final class Dispatcher {
                 orphan(node, turn, most);
                 noteExpiry(node, turn);
             } else if (dead.contains(node.id()) || !deadline(node, grace, view).isAfter(turn.now())) {
-                turn.put(node.heard(Node.State.DOWN, SILENT));
+                Node down = node.heard(Node.State.DOWN, node.isInPlannedStop() ? STOPPED : SILENT);
+                boolean mayHaveStopped = followsPlannedStop.orElse(false)
+                        && !lastHeard.containsKey(node.id())
+                        && !dead.contains(node.id());
+                turn.put(
+                        mayHaveStopped && !node.isInPlannedStop()
+                                ? down.withStopAnnouncedAt(Optional.of(resumed))
+                                : down);
                 // If the node is alive after all, it opens a new session.
                 part(node.id(), SILENT);
             }
@@ -358,6 +377,15 @@ public final class Dispatcher {
         return jumps.dated(node.meta().updatedAt()).plus(grace);
     }
 
+    /// Returns the end of a node's grace period. A new leader starts it again, because no node can return to a
+    /// swarm without a leader.
+    private Instant plannedStopEnd(Node node) {
+        return node.status()
+                .stopAnnouncedAt()
+                .map(at -> later(jumps.dated(at), resumed).plus(Fences.PLANNED_STOP_GRACE))
+                .orElse(Instant.MAX);
+    }
+
     private Instant orphanedAt(Node node) {
         return jumps.dated(node.meta().updatedAt()).plus(limits.orphanedAfter());
     }
@@ -391,6 +419,7 @@ public final class Dispatcher {
         Duration grace = grace(view);
         Instant first = now.plus(grace);
         for (Node node : view.nodes().all()) {
+            first = earlier(first, plannedStopEnd(node));
             boolean isDown = node.status().state() == Node.State.DOWN;
             boolean isEmpty = isDown
                     && view.guestsOn(node.id()).isEmpty()

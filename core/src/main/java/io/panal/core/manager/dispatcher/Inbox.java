@@ -171,7 +171,12 @@ final class Inbox {
 
     private static void register(SessionOpened arrival, Turn turn) {
         turn.view().nodes().find(arrival.node()).ifPresent(node -> {
+            // A turn applies commands first, so an announcement of this turn is newer than the greeting.
+            Optional<Instant> announcedAt = turn.draft().changes(node)
+                    ? node.status().stopAnnouncedAt().filter(turn.now()::equals)
+                    : Optional.empty();
             Node registered = node.registered(arrival.description(), arrival.address())
+                    .withStopAnnouncedAt(announcedAt)
                     .reported(arrival.report()
                             .map(report -> makeReadableByAll(report, turn.view()))
                             .map(report -> node.actsAsManager() ? report : vetted(report, node, turn.view())));

@@ -6,16 +6,20 @@ import io.panal.core.fence.LeaseRequest;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Handover;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.Volume;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -27,13 +31,27 @@ public final class LeaseGrants {
     /// One entry of the log serves all requests of this time.
     private static final Duration GRANT_INTERVAL = Duration.ofMillis(500);
 
-    private static final Duration SILENCE = Fences.LEASE.plus(Fences.MARGIN);
-
     private final NavigableMap<Id<Node>, ManagerEvent.LeasesRequested> requests = new TreeMap<>();
-    private final NavigableMap<Id<Task>, Instant> ends = new TreeMap<>();
+    private final NavigableMap<Id<Task>, LeaseEnd> ends = new TreeMap<>();
     private final List<ManagerEffect> unconfirmed = new ArrayList<>();
     private Instant grantAt = Instant.EPOCH;
     private Instant checkAt = Instant.EPOCH;
+
+    /// Holds the two times at which a lease counts as over.
+    ///
+    /// @param expected when the task stops if all clocks are right; lost writes are counted up to then
+    /// @param certain when a successor may start
+    private record LeaseEnd(Instant expected, Instant certain) {
+        static LeaseEnd of(Task task, Instant grantedAt, Instant now) {
+            Duration lease = task.hasExtendedLease() ? Fences.PLANNED_STOP_GRACE : Fences.LEASE;
+            Duration margin = task.hasExtendedLease() ? Fences.EXTENDED_MARGIN : Fences.MARGIN;
+            return new LeaseEnd(grantedAt.plus(lease), now.plus(lease).plus(margin));
+        }
+
+        LeaseEnd plus(Duration shift) {
+            return new LeaseEnd(expected.plus(shift), certain.plus(shift));
+        }
+    }
 
     /// Keeps only what a node says about its tasks, because it may be hostile.
     public void requested(ManagerEvent.LeasesRequested event, View view) {
@@ -47,7 +65,10 @@ public final class LeaseGrants {
                     .ifPresent(task -> holders.put(task.id(), holder));
         }
         if (!holders.isEmpty()) {
-            var vetted = new LeaseRequest(event.request().sentAt(), List.copyOf(holders.values()));
+            var vetted = new LeaseRequest(
+                    event.request().sentAt(),
+                    List.copyOf(holders.values()),
+                    event.request().isExtended());
             requests.put(event.node(), new ManagerEvent.LeasesRequested(event.node(), event.session(), vetted));
         }
     }
@@ -81,6 +102,7 @@ public final class LeaseGrants {
     private void grant(ManagerEvent.LeasesRequested event, Turn turn) {
         View view = turn.view();
         List<Id<Task>> renewed = new ArrayList<>();
+        List<Id<Task>> extended = new ArrayList<>();
         List<LeaseRequest.Holder> released = new ArrayList<>();
         for (LeaseRequest.Holder holder : event.request().holders()) {
             Optional<Task> task = view.tasks().find(holder.task()).filter(found -> !found.isEnded());
@@ -89,14 +111,53 @@ public final class LeaseGrants {
                 task.ifPresent(_ -> released.add(holder));
                 continue;
             }
+            if (isEvicted(task.orElseThrow(), view)) {
+                continue;
+            }
+            Task.Fence next = fence.get().renewed(findExtension(task.get(), event.request(), view));
+            Task leased = task.get();
+            if (!turn.isFull()) {
+                leased = leased.withFence(Optional.of(next.number() == holder.fence() ? next.enforced() : next));
+            }
+            if (!leased.equals(task.get())) {
+                turn.put(leased);
+            }
             renewed.add(holder.task());
-            ends.put(holder.task(), turn.now().plus(SILENCE));
-            if (!fence.get().isEnforced() && fence.get().number() == holder.fence() && !turn.isFull()) {
-                turn.put(task.orElseThrow().withFence(fence.map(Task.Fence::enforced)));
+            ends.put(holder.task(), LeaseEnd.of(leased, turn.now(), turn.now()));
+            if (leased.fence()
+                    .flatMap(Task.Fence::extendedAt)
+                    .equals(Optional.of(event.request().sentAt()))) {
+                extended.add(holder.task());
             }
         }
         unconfirmed.add(new ManagerEffect.Grant(
-                event.session(), new LeaseGrant(event.request().sentAt(), renewed, released)));
+                event.session(), new LeaseGrant(event.request().sentAt(), renewed, released, extended)));
+    }
+
+    /// Returns whether a handover needs the task to end although its node may be unable to stop it.
+    private static boolean isEvicted(Task task, View view) {
+        return !task.isDesired()
+                && VolumeClaims.of(task, view).stream()
+                        .filter(Volume::isHeld)
+                        .flatMap(volume -> volume.handover().stream())
+                        .anyMatch(handover -> handover.cause() != Handover.Cause.DRAIN);
+    }
+
+    /// Returns the task's next [Task.Fence#extendedAt].
+    ///
+    /// Only a task with a pinned volume gets an extended lease: any other can start elsewhere without a loss.
+    private static Optional<Duration> findExtension(Task task, LeaseRequest request, View view) {
+        Optional<Duration> stored = task.fence().flatMap(Task.Fence::extendedAt);
+        if (stored.filter(at -> at.compareTo(request.sentAt()) >= 0).isPresent()) {
+            return stored;
+        }
+        boolean isExtended = request.isExtended()
+                && (stored.isPresent()
+                        || (task.isDesired()
+                                && task.isLeased()
+                                && !VolumeClaims.of(task, view).isEmpty()
+                                && Fences.supportsHandovers(view, List.of())));
+        return isExtended ? Optional.of(request.sentAt()) : Optional.empty();
     }
 
     private void silence(Turn turn) {
@@ -113,12 +174,27 @@ public final class LeaseGrants {
             if (!task.isLeased()) {
                 continue;
             }
-            Instant end = ends.computeIfAbsent(task.id(), _ -> turn.now().plus(SILENCE));
-            if (end.isAfter(turn.now()) || turn.isFull()) {
-                checkAt = end.isBefore(checkAt) ? end : checkAt;
+            if (!ends.containsKey(task.id())) {
+                inherit(task, turn);
+            }
+            LeaseEnd end = Objects.requireNonNull(ends.get(task.id()));
+            if (end.certain().isAfter(turn.now()) || turn.isFull()) {
+                checkAt = end.certain().isBefore(checkAt) ? end.certain() : checkAt;
                 continue;
             }
-            lapse(task, view, turn);
+            lapse(task.withFence(task.fence().map(fence -> fence.expired(end.expected()))), view, turn);
+        }
+    }
+
+    /// Starts to count a lease that this leader has not granted. Each grant follows a commit, so after a blackout
+    /// the last commit shows how long the task can have written.
+    private void inherit(Task task, Turn turn) {
+        Instant grantedAt =
+                turn.draft().base().committedAt().filter(turn.now()::isAfter).orElse(turn.now());
+        LeaseEnd end = LeaseEnd.of(task, grantedAt, turn.now());
+        ends.put(task.id(), end);
+        if (end.expected().isBefore(turn.now()) && !turn.isFull()) {
+            turn.put(task.withFence(task.fence().map(fence -> fence.expired(end.expected()))));
         }
     }
 

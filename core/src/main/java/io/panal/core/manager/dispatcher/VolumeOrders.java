@@ -3,12 +3,14 @@ package io.panal.core.manager.dispatcher;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.VolumeOrder;
+import io.panal.core.model.Handover;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Standby;
+import io.panal.core.model.Standbys;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
@@ -55,10 +57,12 @@ final class VolumeOrders {
             return Optional.of(ownership(volume, common));
         }
         boolean isConfirmed = volume.condition().state() == Volume.State.PRESENT;
+        boolean mayGetItBack =
+                volume.standbys().failback().map(Standbys.Failback::node).equals(Optional.of(node));
         return volume.home().former().stream()
                 .filter(previous -> previous.node().equals(node))
                 .findFirst()
-                .map(previous -> previous.isMoved() && !isConfirmed
+                .map(previous -> (previous.isMoved() && !isConfirmed) || mayGetItBack
                         ? new VolumeOrder.Hold()
                         : new VolumeOrder.Release(previous.isMoved()));
     }
@@ -72,13 +76,29 @@ final class VolumeOrders {
                         .map(service -> service.spec().name())
                         .toList(),
                 volume.transfer()
-                        .filter(transfer -> transfer.backup().isEmpty())
-                        .map(move ->
-                                new VolumeOrder.Send(move.id(), move.target(), move.phase() == Volume.Phase.FINISHING)),
+                        .filter(transfer -> transfer.backup().isEmpty()
+                                && transfer.handover()
+                                        .filter(Handover::isRescue)
+                                        .isEmpty())
+                        .map(move -> new VolumeOrder.Send(
+                                move.id(), move.target(), move.phase() == Volume.Phase.FINISHING, move.isFailback())),
                 volume.backups().current().filter(run -> run.check().isEmpty()).map(run -> backup(volume, run, view)),
                 volume.backups().current().flatMap(run -> run.check().map(check -> check(volume, run, check, common))),
                 volume.standby()
-                        .map(standby -> new VolumeOrder.ServeStandby(standby.id(), standby.node(), round(volume))));
+                        .map(standby -> new VolumeOrder.ServeStandby(
+                                standby.id(), standby.node(), round(volume), findHandoverRound(volume))));
+    }
+
+    private static Optional<VolumeOrder.HandoverRound> findHandoverRound(Volume volume) {
+        Optional<Volume.Transfer> transfer =
+                volume.transfer().filter(move -> move.handover().isPresent() && !move.isFailback());
+        return transfer.map(move -> switch (move.phase()) {
+            case COPYING, STOPPING -> VolumeOrder.HandoverRound.CATCH_UP;
+            case FINISHING ->
+                move.handover().orElseThrow().isRescue()
+                        ? VolumeOrder.HandoverRound.RESCUE
+                        : VolumeOrder.HandoverRound.LAST;
+        });
     }
 
     private static long round(Volume volume) {
@@ -93,7 +113,10 @@ final class VolumeOrders {
                                 standby.id(),
                                 round(volume),
                                 standby.round().isRunning() ? owner(volume, view) : Optional.empty(),
-                                images(volume, view))),
+                                images(volume, view),
+                                findHandoverRound(volume)
+                                        .filter(kind -> kind != VolumeOrder.HandoverRound.CATCH_UP)
+                                        .isPresent())),
                 volume.standbys().previous().stream()
                         .filter(standby ->
                                 standby.node().equals(node) && standby.copy().isEmpty())
@@ -145,7 +168,8 @@ final class VolumeOrders {
 
     private static Optional<VolumeOrder.Role> reception(Volume volume, Id<Node> node, Orders.Common common) {
         return volume.transfer()
-                .filter(transfer -> transfer.target().equals(node))
+                .filter(transfer ->
+                        transfer.target().equals(node) && transfer.handover().isEmpty())
                 .flatMap(transfer -> source(volume, transfer, common.view())
                         .map(source -> new VolumeOrder.Receive(
                                 transfer.id(),

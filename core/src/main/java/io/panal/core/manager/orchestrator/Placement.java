@@ -32,6 +32,10 @@ final class Placement {
             return false;
         }
         Optional<Node> node = view.nodes().find(at.get());
+        if (task.hasExtendedLease() && node.filter(Node::isDown).isPresent()) {
+            // Only the daemon is stopped, and the task keeps serving.
+            return mustFollow(task);
+        }
         return node.isEmpty()
                 || node.get().status().state() == Node.State.DOWN
                 || mustFollow(task)

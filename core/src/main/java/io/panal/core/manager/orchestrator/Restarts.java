@@ -6,6 +6,7 @@ import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
+import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
@@ -14,6 +15,7 @@ import io.panal.core.model.TaskSpec.RestartPolicy;
 import io.panal.core.model.TaskSpec.RestartPolicy.Condition;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -117,11 +119,14 @@ final class Restarts {
         if (isHomeless || !(follows || allows(lost))) {
             return;
         }
-        int crashes = crashes(service, lost);
+        // Failures on the node that a volume leaves say nothing about its next one.
+        boolean startsAnew = placement.mustFollow(lost) && !isPeriodic(lost);
+        int crashes = startsAnew ? 0 : crashes(service, lost);
         // The delay applies only after a failure. A task that lost its node has not failed.
-        Instant start =
-                hasFailed(lost) ? turn.now().plus(delay(policyOf(lost), isPeriodic(lost) ? 0 : crashes)) : turn.now();
-        if (lost.status().state() == TaskState.FAILED && mayNeedQuorum(service)) {
+        Instant start = hasFailed(lost) && !startsAnew
+                ? turn.now().plus(delay(policyOf(lost), isPeriodic(lost) ? 0 : crashes))
+                : turn.now();
+        if (lost.status().state() == TaskState.FAILED && !startsAnew && mayNeedQuorum(service)) {
             start = startWithOthers(
                     service, turn.now().plus(delay(policyOf(lost), Math.min(crashes, MEMBER_CRASHES_MAX))));
         }
@@ -222,6 +227,18 @@ final class Restarts {
                 && task.status().state() != TaskState.SHUTDOWN;
     }
 
+    /// Returns whether a task has failed on a disk that takes no writes, and has a standby. That uses up no
+    /// attempt, or the slot could be empty by the time of the failover.
+    private boolean awaitsStandby(Task lost) {
+        boolean hasFaultyDataRoot = lost.nodeId()
+                .flatMap(view.nodes()::find)
+                .flatMap(Node::diskFault)
+                .isPresent();
+        return VolumeClaims.of(lost, view).stream()
+                .anyMatch(volume -> volume.transfers().standbys().isPresent()
+                        && (hasFaultyDataRoot || volume.condition().diskFault().isPresent()));
+    }
+
     private RestartPolicy policyOf(Task task) {
         return view.revisionOf(task).spec().restart();
     }
@@ -232,7 +249,7 @@ final class Restarts {
             return List.of();
         }
         List<Instant> times = new ArrayList<>(lost.pace().restarts());
-        if (hasFailed(lost)) {
+        if (hasFailed(lost) && !awaitsStandby(lost)) {
             times.add(turn.now());
         }
         int kept = (int) Math.min(counted, turn.limits().restartsRemembered());
@@ -248,7 +265,7 @@ final class Restarts {
             case NONE -> false;
         };
         long most = policy.maxAttempts().orElse(0L);
-        if (!desired || most <= 0 || !hasFailed(lost)) {
+        if (!desired || most <= 0 || !hasFailed(lost) || awaitsStandby(lost)) {
             return desired;
         }
         Duration window = policy.window().orElse(Duration.ZERO);
@@ -266,7 +283,7 @@ final class Restarts {
             if (task.desiredState() != TaskState.READY) {
                 continue;
             }
-            Instant start = startOf(task);
+            Instant start = hasVolumeMovedSince(task) ? turn.now() : startOf(task);
             Optional<Duration> grace = graceOfOthers(slot, task);
             Instant timeout = turn.dated(task.meta().createdAt())
                     .plus(turn.limits().oldTaskWait())
@@ -279,6 +296,15 @@ final class Restarts {
                 plan.put(task.withDesiredState(Jobs.goal(service)));
             }
         }
+    }
+
+    /// Returns whether a volume has changed its node since the task was created, which ends the task's backoff.
+    private boolean hasVolumeMovedSince(Task task) {
+        return !task.meta().equals(Meta.UNSTAMPED)
+                && VolumeClaims.of(task, view).stream()
+                        .flatMap(volume -> volume.transfers().last().stream())
+                        .anyMatch(last ->
+                                last.isGood() && last.at().isAfter(task.meta().createdAt()));
     }
 
     /// How long to wait for other tasks in the slot to end; empty if there are none. Two running tasks could write

@@ -67,6 +67,9 @@ public final class Destinations {
         if (!Filters.takesTasks(node)) {
             return Optional.of("node %s %s".formatted(node.hostname(), NodeSuitability.unavailable(node)));
         }
+        if (node.diskFault().isPresent()) {
+            return Optional.of("the disk of node %s takes no writes".formatted(node.hostname()));
+        }
         Load load = view.loads().of(node.id());
         for (Service service : group.services()) {
             Need need = Need.of(view.revisions().require(service.revision()));

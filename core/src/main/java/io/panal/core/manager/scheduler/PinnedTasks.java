@@ -93,6 +93,9 @@ final class PinnedTasks {
         Optional<String> reason = obstacle(volumes, need, turn.view());
         if (reason.isEmpty()) {
             turn.put(task.assignedTo(volumes.getFirst().owner().orElseThrow(), turn.now()));
+            volumes.stream()
+                    .filter(volume -> volume.standbys().lastWriteAt().isPresent())
+                    .forEach(volume -> turn.put(volume.withLastWriteAt(Optional.empty())));
         } else {
             refuse(task, reason.get());
         }
@@ -133,7 +136,8 @@ final class PinnedTasks {
 
     private Optional<String> obstacle(List<Volume> volumes, Need need, View view) {
         for (Volume volume : volumes) {
-            Optional<String> lost = VolumeWaits.unreachable(volume, view);
+            Optional<String> lost =
+                    VolumeWaits.unreachable(volume, view).or(() -> VolumeWaits.explainFailedDisk(volume, view));
             if (volume.isHeld() || (lost.isPresent() && volume.transfer().isPresent())) {
                 return Optional.of(VolumeWaits.underWay(volume, view));
             }

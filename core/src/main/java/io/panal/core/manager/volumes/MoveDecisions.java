@@ -5,6 +5,7 @@ import io.panal.core.decision.VolumeReason;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeWaits;
 import java.util.Optional;
 
 /// Finds the reason of a move in the state at its end, because a transfer does not store who has begun it.
@@ -27,6 +28,9 @@ final class MoveDecisions {
                 .isPresent();
         if (ownerIsDrained) {
             return VolumeReason.DRAIN;
+        }
+        if (VolumeWaits.findDiskFault(volume, view).isPresent()) {
+            return VolumeReason.DISK_FAILED;
         }
         boolean isRebalancing = view.servicesMounting(volume.name()).stream()
                 .anyMatch(service -> service.rebalanceUnderWay().isPresent());

@@ -6,6 +6,7 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
+import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.StandbyGroup;
@@ -97,13 +98,15 @@ final class StandbyPlaces {
     }
 
     private static Optional<Standby.Outage> outage(StandbyGroup group, Turn turn) {
-        boolean isAnnounced = turn.view()
-                .nodes()
-                .find(group.owner())
-                .filter(node -> node.status().is(Node.Reason.SHUTTING_DOWN))
-                .isPresent();
-        return group.isOwnerAway(turn.view())
-                ? Optional.of(new Standby.Outage(turn.now(), isAnnounced))
-                : Optional.empty();
+        View view = turn.view();
+        return group.findFault(view)
+                .map(fault -> new Standby.Outage(
+                        turn.now(),
+                        Takeovers.isOwnerInPlannedStop(group, view),
+                        fault,
+                        group.writers(view).stream()
+                                .anyMatch(task -> task.fence()
+                                        .flatMap(Task.Fence::expiredAt)
+                                        .isPresent())));
     }
 }

@@ -3,11 +3,12 @@ package io.panal.core.manager.volumes;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Standby;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.UnclaimedVolumes;
-import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// The part of a turn that concerns standbys: their nodes, their rounds, and take-overs. It remembers only when to
 /// look at a volume again.
@@ -28,6 +30,9 @@ final class StandbySteps {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+
+    /// A program without a health check gets this much time to create or recover its files.
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(15);
 
     private final Map<String, Instant> looks = new TreeMap<>();
     private final NavigableSet<Look> byTime =
@@ -62,40 +67,92 @@ final class StandbySteps {
         if (found.isEmpty()) {
             // While the owner is lost, the standby may be the only copy.
             if (VolumeWaits.unreachable(volume, turn.view()).isEmpty()) {
-                store(List.of(volume.withStandbys(volume.standbys().retired(_ -> true))), turn);
+                store(
+                        List.of(volume.withStandbys(volume.standbys().retired(_ -> true))
+                                .withLastWriteAt(Optional.empty())),
+                        turn);
             }
             return;
         }
-        List<Volume> placed = StandbyPlaces.placed(found.get(), turn, disks);
-        var group = new StandbyGroup(found.get().group(), placed, found.get().interval());
-        store(placed, turn);
-        if (Takeovers.isDue(group, turn)) {
-            Takeovers.commit(group, "", turn);
+        StandbyGroup group =
+                LastWrites.update(found.get().withVolumes(StandbyPlaces.placed(found.get(), turn, disks)), turn);
+        store(group.volumes(), turn);
+        if (group.volumes().stream().anyMatch(member -> member.handover().isPresent())
+                || Takeovers.reconcile(group, turn)) {
+            askAgain(group, turn.now().plus(POLL_INTERVAL));
         } else if (!canCopy(group, turn.view())) {
             change(group, Standby::cancelled, turn);
-            boolean isNear = group.isOwnerAway(turn.view())
+            boolean isNear = group.isLost(turn.view())
                     && Takeovers.obstacleToAuto(group, turn.view(), turn.now()).isEmpty();
             askAgain(group, turn.now().plus(isNear ? POLL_INTERVAL : RETRY_DELAY));
+        } else if (hasPrematureCopy(group, turn.view())) {
+            change(group, Standby::invalidated, turn);
+            askAgain(group, turn.now());
         } else if (isPartial(group)) {
             change(group, Standby::cancelled, turn);
             askAgain(group, turn.now());
         } else if (awaitsStart(group, turn)) {
             askAgain(group, turn.now().plus(POLL_INTERVAL));
-        } else if (!group.isRunning() && nextRoundAt(group).isAfter(turn.now())) {
-            askAgain(group, nextRoundAt(group));
+        } else if (!group.isRunning() && dueAt(group, turn.view()).isAfter(turn.now())) {
+            boolean isImpaired = group.standby().flatMap(Standby::outage).isPresent();
+            askAgain(group, isImpaired ? turn.now().plus(POLL_INTERVAL) : dueAt(group, turn.view()));
         } else if (!group.isRunning() || hasBudget(group, turn.view())) {
             asking.add(group.origin().name());
             askAgain(group, DisruptionBudget.retryAt(turn));
         }
     }
 
-    /// A first copy would slow a database's recovery down, or have half of its installation.
+    /// Returns whether the first round waits for a task. It would otherwise copy an empty directory or half of an
+    /// installation, or slow the recovery after a failover down.
     private static boolean awaitsStart(StandbyGroup group, Turn turn) {
         Standby.Round round = group.standby().orElseThrow().round();
-        return round.number() == 0
-                && round.startedAt().plus(START_TIMEOUT).isAfter(turn.now())
-                && VolumeClaims.mounting(group.volumes(), turn.view()).stream()
-                        .anyMatch(task -> !task.status().isReady());
+        if (round.number() > 0) {
+            return false;
+        }
+        boolean isNew = round.startedAt().plus(START_TIMEOUT).isAfter(turn.now());
+        boolean followsFailover = isNew && group.origin().standbys().takeover().isPresent();
+        return group.desiredTasks(turn.view()).filter(Task::isLive).anyMatch(task -> {
+            if (task.status().isReady()) {
+                return followsFailover && settledAt(task).isAfter(turn.now());
+            }
+            boolean isInitializing = task.status().hasProcess()
+                    && task.pace().crashes() == 0
+                    && task.status().timestamp().plus(START_TIMEOUT).isAfter(turn.now());
+            return task.isAssigned() ? isNew || isInitializing : followsFailover;
+        });
+    }
+
+    private static Instant settledAt(Task task) {
+        return task.pace()
+                .runningSince()
+                .map(since -> since.plus(SETTLING_TIME))
+                .orElse(Instant.MAX);
+    }
+
+    /// Returns whether the copy is empty only because it was made before the service had created its files. A
+    /// failover would start the service without data, so such a copy does not count.
+    private static boolean hasPrematureCopy(StandbyGroup group, View view) {
+        return group.copy()
+                .filter(copy -> copy.isEmpty() && !group.isRunning())
+                .filter(copy -> group.sizeBytes() > 0
+                        || (copy.took().isZero()
+                                && group.desiredTasks(view)
+                                        .filter(task -> task.status().state() != TaskState.COMPLETE)
+                                        .anyMatch(task -> settledAt(task).isAfter(copy.at()))))
+                .isPresent();
+    }
+
+    /// Returns when the next round starts. A first copy from a service's first seconds is soon renewed.
+    private static Instant dueAt(StandbyGroup group, View view) {
+        long lastRound = group.standby().orElseThrow().round().number();
+        Stream<Instant> renewals =
+                group.copy().filter(copy -> copy.took().isZero() && copy.round() == lastRound).stream()
+                        .flatMap(first -> group.desiredTasks(view)
+                                .map(StandbySteps::settledAt)
+                                .filter(first.at()::isBefore));
+        return Stream.concat(Stream.of(nextRoundAt(group)), renewals)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     /// Whether a round runs without one of the volumes, whose copy would then be of another moment.
@@ -117,8 +174,9 @@ final class StandbySteps {
                         .filter(node -> !node.isDown())
                         .isPresent()
                 && group.volumes().stream()
-                        .allMatch(volume ->
-                                !volume.isHeld() && Transfers.unfinished(volume).isEmpty());
+                        .allMatch(volume -> !volume.isHeld()
+                                && volume.handover().isEmpty()
+                                && Transfers.unfinished(volume).isEmpty());
     }
 
     /// Failures are tried again ever more rarely, up to the interval. After a pause, the tasks run at least as
@@ -161,13 +219,16 @@ final class StandbySteps {
             } else if (hasBudget(group, view) && !budgets.take(group.volumes())) {
                 change(group, Standby::cancelled, turn);
             } else if (!group.isRunning()) {
-                // The time keeps the numbers growing after the swarm's state was restored from a backup.
-                long number = Math.max(
-                        group.standby().orElseThrow().round().number() + 1,
-                        turn.now().toEpochMilli());
+                long number = nextRoundNumber(group, turn);
                 change(group, standby -> standby.begun(number, turn.now()), turn);
             }
         }
+    }
+
+    /// Returns the number of a new round. The time keeps it growing after the swarm's state was restored.
+    static long nextRoundNumber(StandbyGroup group, Turn turn) {
+        return Math.max(
+                group.standby().orElseThrow().round().number() + 1, turn.now().toEpochMilli());
     }
 
     private static boolean isJoined(StandbyGroup group) {

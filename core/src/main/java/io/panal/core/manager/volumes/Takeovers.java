@@ -5,9 +5,11 @@ import io.panal.core.decision.VolumeReason;
 import io.panal.core.fence.Fences;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Handover;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
+import io.panal.core.model.Standbys;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.model.Volume;
@@ -15,17 +17,25 @@ import io.panal.core.store.View;
 import io.panal.core.text.Durations;
 import io.panal.core.volume.BackupDependency;
 import io.panal.core.volume.StandbyGroup;
-import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides when a standby becomes the volume.
+/// Decides when a standby becomes the volume. The table in `docs/reference/standby.md` lists the cases.
 public final class Takeovers {
-    /// A host that reboots comes back with all rows, and a take-over would lose the last ones.
-    private static final Duration REBOOT_TIMEOUT = Duration.ofMinutes(3);
+    /// Servers that got their power back together differ by about this much in their boot times.
+    private static final Duration BLACKOUT_GRACE = Duration.ofMinutes(1);
+
+    /// A snapshot freezes a disk for less time, and a burst of load passes sooner.
+    private static final Duration IMPAIRMENT_GRACE = Duration.ofSeconds(30);
+
+    private static final Duration RESCUE_RETRY_DELAY = Duration.ofSeconds(10);
+
+    /// Each attempt to leave an impaired node stops services that may partly work.
+    private static final Duration EVACUATION_RETRY_DELAY = Duration.ofMinutes(10);
 
     private Takeovers() {}
 
@@ -58,7 +68,7 @@ public final class Takeovers {
                         group.group(),
                         view.nodes().require(group.standby().orElseThrow().node()),
                         view))
-                .or(() -> tooOld(group, now));
+                .or(() -> explainExcessiveLoss(group, now));
     }
 
     /// The service would lose rows, and then not even start when its node returns. A user may still take over,
@@ -72,67 +82,153 @@ public final class Takeovers {
 
     /// Names a writer that would go on if its node were only cut off.
     public static Optional<String> unfenced(StandbyGroup group, View view) {
-        return writers(group, view).stream()
+        return group.writers(view).stream()
                 .filter(task -> !task.isLeased())
+                .flatMap(task -> view.services().find(task.serviceId()).stream())
                 .findFirst()
-                .map(task -> "service %s writes to it without a fence"
-                        .formatted(
-                                view.services().require(task.serviceId()).spec().name()));
+                .map(service -> "service %s writes to it without a fence"
+                        .formatted(service.spec().name()));
     }
 
-    private static List<Task> writers(StandbyGroup group, View view) {
-        return VolumeClaims.mounting(group.volumes(), view).stream()
-                .filter(task -> VolumeClaims.uses(task, view).stream()
-                        .anyMatch(
-                                use -> use.isWritable() && group.group().names().contains(use.name())))
-                .toList();
+    private static Optional<String> explainExcessiveLoss(StandbyGroup group, Instant now) {
+        Duration loss = group.loss(now);
+        if (loss.compareTo(group.acceptedLoss()) <= 0) {
+            return Optional.empty();
+        }
+        return Optional.of("it lacks %s, and %s allows %s"
+                .formatted(
+                        Standby.describeLoss(loss),
+                        Label.VOLUME_TAKEOVER_LOSS,
+                        Durations.format(group.acceptedLoss().toNanos())));
     }
 
-    private static Optional<String> tooOld(StandbyGroup group, Instant now) {
-        Instant end = group.copy().orElseThrow().at().plus(group.acceptedLoss()).plus(rebootWait(group));
-        return end.isBefore(now)
-                ? Optional.of("its copy is older than %s (%s)"
-                        .formatted(Durations.format(group.acceptedLoss().toNanos()), Label.VOLUME_TAKEOVER_LOSS))
-                : Optional.empty();
+    static boolean isOwnerInPlannedStop(StandbyGroup group, View view) {
+        return view.nodes().find(group.owner()).filter(Node::isInPlannedStop).isPresent();
     }
 
-    /// How long the standby waits for an owner that was shut down in order; zero for any other.
-    public static Duration rebootWait(StandbyGroup group) {
-        boolean isAnnounced = group.standby()
-                .flatMap(Standby::outage)
-                .filter(Standby.Outage::isAnnounced)
-                .isPresent();
-        return isAnnounced ? REBOOT_TIMEOUT : Duration.ZERO;
+    /// Returns whether the standby could take over without a loss if the owner sent a last round.
+    static boolean canHandOver(StandbyGroup group, View view) {
+        return obstacle(group, view).or(() -> withoutImage(group)).isEmpty()
+                && Destinations.pendingCheck(
+                                group.group(),
+                                view.nodes()
+                                        .require(group.standby().orElseThrow().node()),
+                                view)
+                        .isEmpty()
+                && Fences.supportsHandovers(
+                        view,
+                        List.of(group.owner(), group.standby().orElseThrow().node()));
     }
 
-    /// Whether the leader lets the standby take over now. Nobody gains by that while no task waits for the data.
-    static boolean isDue(StandbyGroup group, Turn turn) {
+    /// Starts a handover or fails over, if the owner's fault calls for that now.
+    ///
+    /// @return whether the volumes have changed
+    static boolean reconcile(StandbyGroup group, Turn turn) {
         View view = turn.view();
         Optional<Standby.Outage> outage = group.standby().flatMap(Standby::outage);
-        if (outage.isEmpty() || obstacleToAuto(group, view, turn.now()).isPresent()) {
+        boolean noTransferRuns =
+                group.volumes().stream().allMatch(volume -> volume.transfer().isEmpty());
+        if (outage.isEmpty() || !group.isAutomatic() || !noTransferRuns) {
             return false;
         }
-        Duration away = Duration.between(turn.dated(outage.get().since()), turn.now());
-        Collection<Task> tasks = view.tasksOn(group.owner());
-        // Between two tasks no lease ends, and a short silence must cost no rows either.
-        boolean hasWaited = away.compareTo(Fences.LEASE) >= 0
-                || tasks.stream()
-                        .anyMatch(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED)
-                                && !task.status()
-                                        .timestamp()
-                                        .isBefore(outage.get().since()));
-        return hasWaited
-                && tasks.stream().allMatch(task -> task.isEnded() || !task.isLeased())
-                && away.compareTo(rebootWait(group)) >= 0
-                && turn.hears(group.standby().orElseThrow().node())
-                && group.volumes().stream().allMatch(volume -> volume.transfer().isEmpty())
-                && group.volumes().stream().anyMatch(volume -> isAwaited(volume, view));
+        Standby.Fault fault = outage.get().fault();
+        boolean mayAct = isGraceOver(group, outage.get(), turn)
+                && turn.hears(group.standby().orElseThrow().node());
+        if (mayAct && isRescueDue(group, fault, turn)) {
+            Handovers.begin(
+                    group,
+                    turn.newId().value(),
+                    fault == Standby.Fault.IMPAIRED ? Handover.Cause.IMPAIRMENT : Handover.Cause.DISK,
+                    turn);
+            return true;
+        }
+        boolean canSendRound = fault != Standby.Fault.DOWN && fault != Standby.Fault.FILES_MISSING;
+        if (mayAct && !canSendRound && mayDiscardWrites(group, turn)) {
+            commit(group, "", group.loss(turn.now()), turn);
+            return true;
+        }
+        if (group.isLost(view) && isAwaited(group, view)) {
+            recordPostponement(group, turn);
+        }
+        return false;
     }
 
-    private static boolean isAwaited(Volume volume, View view) {
-        return view.mounts().usersOf(volume.name()).stream()
-                .flatMap(user -> VolumeClaims.pinnedTo(volume.name(), user, view).stream())
-                .anyMatch(Task::isLive);
+    private static void recordPostponement(StandbyGroup group, Turn turn) {
+        View view = turn.view();
+        // While a fenced task may write, the loss grows with each turn.
+        Optional<String> obstacle = group.lastWriteAt().isPresent()
+                ? obstacleToAuto(group, view, turn.now())
+                : obstacle(group, view).or(() -> unfenced(group, view));
+        Optional<String> reason = isOwnerInPlannedStop(group, view)
+                ? Optional.of("the node announced its stop, and has all writes")
+                : obstacle;
+        reason.ifPresent(sentence -> turn.decide(new Decision.FailoverPostponed(
+                group.origin(), group.origin().home().hostname(), sentence)));
+    }
+
+    /// Returns how long a fault must last before the standby acts, beside the grace of a planned stop.
+    public static Duration graceOf(Standby.Outage outage) {
+        return switch (outage.fault()) {
+            case DOWN -> outage.followsBlackout() ? BLACKOUT_GRACE : Fences.LEASE;
+            case DISK_FAILED -> Duration.ZERO;
+            case DISK_STALLED, IMPAIRED -> IMPAIRMENT_GRACE;
+            // A disk that is mounted late brings all writes back.
+            case FILES_MISSING -> Fences.PLANNED_STOP_GRACE;
+        };
+    }
+
+    private static boolean isGraceOver(StandbyGroup group, Standby.Outage outage, Turn turn) {
+        boolean hasLasted = !turn.dated(outage.since()).plus(graceOf(outage)).isAfter(turn.now());
+        // A lease counts from the last contact, so its end shows a long silence before the outage's age does.
+        boolean leaseHasExpired = outage.fault() == Standby.Fault.DOWN
+                && !outage.followsBlackout()
+                && turn.view().tasksOn(group.owner()).stream()
+                        .anyMatch(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED)
+                                && !task.status().timestamp().isBefore(outage.since()));
+        return (hasLasted || leaseHasExpired) && !isOwnerInPlannedStop(group, turn.view());
+    }
+
+    private static boolean isRescueDue(StandbyGroup group, Standby.Fault fault, Turn turn) {
+        View view = turn.view();
+        return switch (fault) {
+            case DOWN, FILES_MISSING -> false;
+            case DISK_FAILED, DISK_STALLED ->
+                canHandOver(group, view) && !hasFailedWithin(RESCUE_RETRY_DELAY, group, turn);
+            case IMPAIRED ->
+                canHandOver(group, view)
+                        && isAwaited(group, view)
+                        && !view.nodes()
+                                .require(group.standby().orElseThrow().node())
+                                .isImpaired()
+                        && group.volumes().stream()
+                                .allMatch(volume ->
+                                        Transfers.obstacle(volume, view).isEmpty())
+                        && !hasFailedWithin(EVACUATION_RETRY_DELAY, group, turn)
+                        && new VolumeDisruptions(turn).take(group.volumes());
+        };
+    }
+
+    private static boolean hasFailedWithin(Duration period, StandbyGroup group, Turn turn) {
+        return group.origin()
+                .transfers()
+                .last()
+                .filter(last ->
+                        !last.isGood() && turn.dated(last.at()).plus(period).isAfter(turn.now()))
+                .isPresent();
+    }
+
+    /// Returns whether the leader may give up the writes that the standby lacks, once nothing else helps.
+    static boolean mayDiscardWrites(StandbyGroup group, Turn turn) {
+        View view = turn.view();
+        boolean lossIsAccepted = obstacleToAuto(group, view, turn.now()).isEmpty();
+        Collection<Task> fenced = group.isOwnerAway(view) ? view.tasksOn(group.owner()) : group.writers(view);
+        boolean noFencedTaskRuns = fenced.stream().allMatch(task -> task.isEnded() || !task.isLeased());
+        return group.isLost(view) && lossIsAccepted && noFencedTaskRuns && isAwaited(group, view);
+    }
+
+    /// Returns whether a task needs the volumes. Otherwise nobody gains by a failover.
+    static boolean isAwaited(StandbyGroup group, View view) {
+        return group.desiredTasks(view).anyMatch(Task::isLive);
     }
 
     /// Why a user may not let a volume's standby take over now; empty if they may.
@@ -159,15 +255,41 @@ public final class Takeovers {
                                                 name, reason, volume.home().hostname(), adviseRestore(volume, view))));
     }
 
+    /// Fails over for a user. From a disk that takes no writes, it first tries to read the last ones.
+    ///
+    /// @param request the id of the user's request
+    public static void request(StandbyGroup group, String request, Turn turn) {
+        View view = turn.view();
+        boolean mayBeReadable = group.volumes().stream()
+                .anyMatch(volume -> VolumeWaits.findDiskFault(volume, view).isPresent());
+        if (mayBeReadable && canHandOver(group, view)) {
+            Handovers.begin(group, request, Handover.Cause.USER, turn);
+        } else {
+            commit(group, request, group.loss(turn.now()), turn);
+        }
+    }
+
+    /// Makes the standby the volume.
+    ///
     /// @param request see [Volume#takenOver]
-    public static void commit(StandbyGroup group, String request, Turn turn) {
-        Node target = turn.view().nodes().require(group.standby().orElseThrow().node());
-        group.volumes().forEach(volume -> turn.put(volume.takenOver(target, request, turn.now())));
-        Duration loss = Duration.between(group.copy().orElseThrow().at(), turn.now());
+    static void commit(StandbyGroup group, String request, Duration loss, Turn turn) {
+        View view = turn.view();
+        Node target = view.nodes().require(group.standby().orElseThrow().node());
+        VolumeReason reason = switch (group.findFault(view).orElse(Standby.Fault.DISK_STALLED)) {
+            case DOWN -> VolumeReason.NODE_DOWN;
+            case DISK_FAILED, DISK_STALLED -> VolumeReason.DISK_FAILED;
+            case FILES_MISSING -> VolumeReason.FILES_MISSING;
+            case IMPAIRED -> VolumeReason.NODE_IMPAIRED;
+        };
         Decision.Initiator by = request.isEmpty() ? Decision.Initiator.LEADER : Decision.Initiator.USER;
-        group.volumes()
-                .forEach(volume -> turn.decide(new Decision.Failover(
-                        volume, volume.home().hostname(), target.hostname(), VolumeReason.NODE_DOWN, loss, by)));
+        Optional<Standbys.Failback> failback = Fences.supportsHandovers(view, List.of(group.owner(), target.id()))
+                ? Optional.of(new Standbys.Failback(group.owner(), false))
+                : Optional.empty();
+        for (Volume volume : group.volumes()) {
+            Volume next = volume.takenOver(target, request, loss, turn.now());
+            turn.put(next.withStandbys(next.standbys().withFailback(failback)));
+            turn.decide(new Decision.Failover(volume, volume.home().hostname(), target.hostname(), reason, loss, by));
+        }
     }
 
     private static String adviseRestore(Volume volume, View view) {

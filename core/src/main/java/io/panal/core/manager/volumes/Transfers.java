@@ -4,6 +4,7 @@ import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.scheduler.Members;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Handover;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
@@ -11,6 +12,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
+import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.SystemPaths;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWaits;
@@ -68,18 +70,26 @@ public final class Transfers {
                                 condition.notice().isEmpty() ? "" : " (" + condition.notice() + ")"));
     }
 
-    /// Begins to move a volume whose node is drained, if its labels allow that, or records why it cannot move.
-    static void drain(Volume volume, Turn turn) {
+    /// Starts to move a volume off a drained node, or records why it cannot move. A volume that fails over by
+    /// itself also leaves a failed disk in this way if its standby cannot take over.
+    static void evacuate(Volume volume, Turn turn) {
         View view = turn.view();
         boolean isDrained = volume.owner()
                 .flatMap(view.nodes()::find)
                 .filter(node -> node.spec().availability() == Node.Availability.DRAIN
                         && node.status().state() == Node.State.READY)
                 .isPresent();
-        if (!isDrained
+        boolean hasFailedDisk = VolumeWaits.findDiskFault(volume, view).equals(Optional.of(Volume.DiskFault.FAILED));
+        if (!(isDrained || hasFailedDisk)
                 || volume.transfer().isPresent()
-                || unfinished(volume).isPresent()
-                || !VolumeSettings.of(volume).movesAtDrain()) {
+                || unfinished(volume).isPresent()) {
+            return;
+        }
+        Optional<StandbyGroup> standby = StandbyGroup.of(volume, view);
+        boolean isAutomatic = standby.filter(StandbyGroup::isAutomatic).isPresent();
+        boolean canHandOver =
+                standby.filter(group -> Takeovers.canHandOver(group, view)).isPresent();
+        if (hasFailedDisk && isAutomatic ? canHandOver : !(isDrained && movesAtDrain(volume, view))) {
             return;
         }
         Optional<Volume.Outcome> failed = volume.transfers().last().filter(last -> !last.isGood());
@@ -89,8 +99,14 @@ public final class Transfers {
             return;
         }
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
-        Optional<Node> target =
-                Destinations.forGroup(group, failed.map(Volume.Outcome::result).orElse(""), view);
+        String avoided = failed.map(Volume.Outcome::result).orElse("");
+        Optional<Node> ofStandby = standby.flatMap(StandbyGroup::standby)
+                .flatMap(known -> view.nodes().find(known.node()))
+                .filter(node ->
+                        canHandOver && !hasFailedDisk && !node.id().value().equals(avoided));
+        Optional<Node> target = ofStandby
+                .or(() -> Destinations.forGroup(group, avoided, view))
+                .filter(node -> !volume.isOwnedBy(node.id()));
         if (isBetterLeft(group, target, view)) {
             return;
         }
@@ -99,10 +115,16 @@ public final class Transfers {
                 ? Optional.of("no other node suits the services of volume %s: add a node, or change their constraints"
                         .formatted(volume.name()))
                 : moving.stream()
-                        .flatMap(each -> obstacle(each, view).or(() -> unwilling(each, volume)).stream())
+                        .flatMap(
+                                each -> obstacle(each, view)
+                                        .or(() -> standby.isPresent() ? Optional.empty() : unwilling(each, volume))
+                                        .stream())
                         .findFirst()
-                        .or(() -> leftBehind(group, volume));
-        if (refusal.isEmpty()) {
+                        // The label that allows a failover has accepted that bind mounts stay behind.
+                        .or(() -> isAutomatic ? Optional.empty() : leftBehind(group, volume));
+        if (refusal.isEmpty() && ofStandby.isPresent()) {
+            Handovers.begin(standby.orElseThrow(), turn.newId().value(), Handover.Cause.DRAIN, turn);
+        } else if (refusal.isEmpty()) {
             begin(
                     moving,
                     Volume.Transfer.begun(
@@ -111,6 +133,13 @@ public final class Transfers {
         } else if (!failed.map(Volume.Outcome::error).equals(refusal)) {
             turn.put(volume.transferEnded(new Volume.Outcome(turn.newId().value(), turn.now(), refusal.get(), "")));
         }
+    }
+
+    /// Returns whether a drain moves the volume, because of its label or its standby.
+    public static boolean movesAtDrain(Volume volume, View view) {
+        return StandbyGroup.of(volume, view)
+                .map(StandbyGroup::movesAtDrain)
+                .orElseGet(() -> VolumeSettings.of(volume).movesAtDrain());
     }
 
     /// A cluster is safer with one member away than with two on one node, and needs no copy when the node returns.
@@ -132,7 +161,7 @@ public final class Transfers {
         volumes.forEach(volume -> turn.put(volume.withTransfer(transfer)));
     }
 
-    private static void enter(List<Volume> volumes, Volume.Phase phase, Turn turn) {
+    static void enter(List<Volume> volumes, Volume.Phase phase, Turn turn) {
         volumes.forEach(volume ->
                 turn.put(volume.withTransfer(volume.transfer().orElseThrow().in(phase))));
     }
@@ -160,7 +189,13 @@ public final class Transfers {
 
     /// Ends a transfer of all its volumes. Their owners stay, and their tasks start there again.
     public static void abort(Volume.Outcome outcome, Turn turn) {
-        List.copyOf(turn.view().volumesIn(outcome.id())).forEach(volume -> turn.put(volume.transferEnded(outcome)));
+        for (Volume volume : List.copyOf(turn.view().volumesIn(outcome.id()))) {
+            // A last round relies on stopped tasks, so it ends with its handover.
+            Volume ended = volume.handover().isPresent() && volume.standby().isPresent()
+                    ? volume.withStandby(volume.standby().get().cancelled())
+                    : volume;
+            turn.put(ended.transferEnded(outcome));
+        }
     }
 
     /// Takes a transfer to its next phase if the present one is over.
@@ -171,6 +206,14 @@ public final class Transfers {
             return;
         }
         Volume.Transfer transfer = volumes.getFirst().transfer().orElseThrow();
+        if (transfer.isFailback()) {
+            Failbacks.advance(volumes, turn);
+            return;
+        }
+        if (transfer.handover().isPresent()) {
+            Handovers.advance(volumes, turn);
+            return;
+        }
         List<String> together = together(transfer);
         List<Volume> all = together.isEmpty()
                 ? volumes
@@ -245,7 +288,7 @@ public final class Transfers {
     }
 
     /// A restore does not wait for a node that is lost: the user has decided that its data no longer counts.
-    private static boolean isStopped(Volume volume, View view) {
+    static boolean isStopped(Volume volume, View view) {
         return !isUp(volume.owner(), view)
                 || VolumeClaims.mounting(volume, view).stream()
                         .noneMatch(task -> VolumeClaims.of(task, view).contains(volume));
@@ -268,7 +311,7 @@ public final class Transfers {
         }
     }
 
-    private static boolean isUp(Optional<Id<Node>> node, View view) {
+    static boolean isUp(Optional<Id<Node>> node, View view) {
         return node.flatMap(view.nodes()::find).filter(found -> !found.isDown()).isPresent();
     }
 
@@ -286,7 +329,7 @@ public final class Transfers {
     }
 
     /// What has changed since the move began, so that its services could not run on the target.
-    private static Optional<String> change(List<Volume> volumes, Volume.Transfer transfer, View view) {
+    static Optional<String> change(List<Volume> volumes, Volume.Transfer transfer, View view) {
         if (transfer.backup().isPresent()) {
             return Optional.empty();
         }

@@ -5,6 +5,7 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
+import io.panal.core.model.Standbys;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
@@ -61,12 +62,30 @@ public final class VolumeNews {
                     .map(owner -> still.foundOn(owner, report.epoch()))
                     .orElse(volume);
         }
-        return ahead == 0 ? told(volume, node, report.news(), turn.now()) : volume;
+        if (ahead != 0) {
+            return volume;
+        }
+        Volume next = told(volume, node, report.news(), turn.now());
+        boolean isAboutCopy = report.news() instanceof VolumeReports.Kept
+                || report.news() instanceof VolumeReports.Waiting
+                || report.news() instanceof VolumeReports.Missing;
+        if (isAboutCopy && next.isOwnedBy(node)) {
+            return next.withCondition(next.condition().withDiskFault(report.diskFault()));
+        }
+        if (isAboutCopy
+                && next.standbys().failback().map(Standbys.Failback::node).equals(Optional.of(node))) {
+            boolean isOffered = report.news() instanceof VolumeReports.Kept
+                    && report.diskFault().isEmpty();
+            return next.withStandbys(next.standbys().withFailback(Optional.of(new Standbys.Failback(node, isOffered))));
+        }
+        return next;
     }
 
     private static Volume told(Volume volume, Id<Node> node, VolumeReports.News news, Instant now) {
-        Optional<Volume.Transfer> received =
-                volume.transfer().filter(transfer -> transfer.target().equals(node));
+        Optional<Volume.Transfer> received = volume.transfer()
+                .filter(transfer -> transfer.isFailback()
+                        ? volume.isOwnedBy(node)
+                        : transfer.target().equals(node));
         return switch (news) {
             case VolumeReports.Released _ -> volume.releasedBy(node);
             case VolumeReports.Copied copied ->
@@ -81,7 +100,8 @@ public final class VolumeNews {
                 standbyOn(node, done.standby(), volume)
                         .filter(standby -> standby.isIn(done.round()))
                         .map(standby -> volume.withStandby(
-                                standby.renewed(done.capturedAfter(), done.pause(), done.notice(), now)))
+                                standby.renewed(done.capturedAfter(), done.pause(), done.notice(), now)
+                                        .withEmptyCopy(done.isEmpty())))
                         .orElse(volume);
             case VolumeReports.RoundFailed failed ->
                 standbyOn(node, failed.standby(), volume)

@@ -18,6 +18,7 @@ import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -138,7 +139,12 @@ public final class VolumeSteps {
                 // The volumes that moved together with one that has failed.
                 volume.transfers().last().filter(last -> !last.isGood()).ifPresent(last -> Transfers.abort(last, turn));
             }
-            case Change.Put(Task _) -> {}
+            case Change.Put(Task task) -> {
+                if (!before.mounts().bySlot(task.serviceId()).isEmpty()
+                        || task.fence().isPresent()) {
+                    noteWriter(task, turn.view());
+                }
+            }
             case Change.Put(Stored<?> object) -> {
                 note(object, object instanceof Service ? turn.view() : before);
                 before.find(Kind.of(object).name(), object.id().value()).ifPresent(previous -> note(previous, before));
@@ -146,6 +152,16 @@ public final class VolumeSteps {
             case Change.Delete(String kind, String id) ->
                 before.find(kind, id).ifPresent(previous -> note(previous, before));
         }
+    }
+
+    /// Examines the standbys of a task's volumes, which count lost writes up to the task's end.
+    private void noteWriter(Task task, View view) {
+        Collection<Volume> volumes = view.services().find(task.serviceId()).isPresent()
+                ? VolumeClaims.of(task, view)
+                : task.nodeId().map(view::volumesOn).orElse(List.of());
+        volumes.stream()
+                .filter(volume -> volume.transfers().standbys().isPresent())
+                .forEach(volume -> open.add(volume.name()));
     }
 
     private void note(Stored<?> object, View view) {
@@ -225,7 +241,8 @@ public final class VolumeSteps {
             BackupRuns.follow(next, turn);
             next = turn.view().volumes().require(next.id());
         }
-        Transfers.drain(next, turn);
+        Failbacks.reconcile(next, turn);
+        Transfers.evacuate(turn.view().volumes().require(next.id()), turn);
         if (next.transfers().standbys().isPresent() || next.labels().containsKey(Label.VOLUME_STANDBY.key())) {
             standbys.examine(turn.view().volumes().require(next.id()), turn, unclaimed);
         }

@@ -1,0 +1,167 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.decision.Decision;
+import io.panal.core.decision.VolumeReason;
+import io.panal.core.fence.Fences;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Handover;
+import io.panal.core.model.Node;
+import io.panal.core.model.Standby;
+import io.panal.core.model.Standbys;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.volume.StandbyGroup;
+import io.panal.core.volume.VolumeClaims;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Gives volumes back to an owner that returns after a failover, unless their standby was written to.
+///
+/// The new owner compares its files with the standby's last round: first while the tasks run, so that a service
+/// that works is never stopped, and again after their stop. The first difference makes the failover final.
+final class Failbacks {
+    private Failbacks() {}
+
+    /// Starts the comparison when the previous owner has offered its copies of all volumes of a failover.
+    static void reconcile(Volume volume, Turn turn) {
+        Optional<Standbys.Failback> failback = volume.standbys().failback();
+        if (failback.isEmpty()) {
+            return;
+        }
+        View view = turn.view();
+        List<Volume> volumes = findCompanions(volume, view);
+        Optional<Node> previous = view.nodes().find(failback.get().node());
+        boolean isComplete = volumes.stream()
+                .allMatch(other -> other.standbys().failback().isPresent()
+                        && other.home().former().stream()
+                                .anyMatch(owner ->
+                                        owner.node().equals(failback.get().node()))
+                        && other.condition().state() != Volume.State.REMOVING);
+        if (previous.isEmpty() || !isComplete) {
+            end(volumes, Optional.empty(), turn);
+        } else if (previous.get().isDown()) {
+            end(volumes, Optional.of(new Standbys.Failback(previous.get().id(), false)), turn);
+        } else if (volumes.stream().allMatch(other -> other.transfer().isEmpty() && isOffered(other))) {
+            consider(volumes, previous.get(), turn);
+        }
+    }
+
+    /// Returns all volumes that have failed over together with this one.
+    private static List<Volume> findCompanions(Volume volume, View view) {
+        return view.volumesOn(volume.owner().orElseThrow()).stream()
+                .filter(other -> other.home().arrival().equals(volume.home().arrival()))
+                .toList();
+    }
+
+    private static boolean isOffered(Volume volume) {
+        return volume.standbys().failback().filter(Standbys.Failback::isOffered).isPresent();
+    }
+
+    private static void consider(List<Volume> volumes, Node previous, Turn turn) {
+        View view = turn.view();
+        Volume first = volumes.getFirst();
+        Volume.Transfer transfer = Volume.Transfer.begun(turn.newId().value(), previous.id(), Optional.empty())
+                .withHandover(Handover.begun(Handover.Cause.FAILBACK, turn.now()));
+        boolean isSuitable = Transfers.change(volumes, transfer, view).isEmpty();
+        boolean isServed = VolumeClaims.mounting(volumes, view).stream()
+                .anyMatch(task -> task.status().isReady() && task.pace().crashes() == 0);
+        boolean hasMoreWrites =
+                first.standbys().takeover().filter(Standby.Takeover::isLossless).isEmpty();
+        if (!Transfers.isUp(first.owner(), view)) {
+            if (isSuitable && turn.hears(previous.id())) {
+                StandbyGroup.of(first, view).ifPresent(group -> failOverAgain(group, transfer, turn));
+            }
+        } else if (isServed && !(isSuitable && hasMoreWrites)) {
+            end(volumes, Optional.empty(), turn);
+        } else if (isSuitable) {
+            Transfers.begin(volumes, transfer, turn);
+        }
+    }
+
+    /// Uses the previous owner as the standby of a new owner that was lost before it had one.
+    private static void failOverAgain(StandbyGroup group, Volume.Transfer transfer, Turn turn) {
+        View view = turn.view();
+        Optional<Standby.Takeover> takeover = group.origin().standbys().takeover();
+        boolean graceIsOver = view.nodes().find(group.owner()).stream()
+                .allMatch(owner -> !owner.isInPlannedStop()
+                        && !turn.dated(owner.meta().updatedAt())
+                                .plus(Fences.LEASE)
+                                .isAfter(turn.now()));
+        if (takeover.isEmpty()
+                || !graceIsOver
+                || !group.isAutomatic()
+                || group.copy().isPresent()) {
+            return;
+        }
+        Duration loss = group.lossSince(takeover.get().at(), turn.now());
+        if (group.writers(view).isEmpty()
+                && Takeovers.isAwaited(group, view)
+                && loss.compareTo(group.acceptedLoss()) <= 0) {
+            Node target = view.nodes().require(transfer.target());
+            for (Volume volume : group.volumes()) {
+                turn.put(volume.failedBack(target, transfer.id(), turn.now()));
+                turn.decide(new Decision.Failover(
+                        volume,
+                        volume.home().hostname(),
+                        target.hostname(),
+                        VolumeReason.NODE_DOWN,
+                        loss,
+                        Decision.Initiator.LEADER));
+            }
+        }
+    }
+
+    /// Takes the failback of these volumes to its next phase, or ends it.
+    static void advance(List<Volume> volumes, Turn turn) {
+        View view = turn.view();
+        Volume first = volumes.getFirst();
+        Volume.Transfer transfer = first.transfer().orElseThrow();
+        boolean isUnchanged = volumes.stream()
+                .allMatch(volume -> volume.transfer().orElseThrow().progress().isDone());
+        boolean bothNodesAreUp =
+                Transfers.isUp(first.owner(), view) && Transfers.isUp(Optional.of(transfer.target()), view);
+        boolean allAreOffered = findCompanions(first, view).stream().allMatch(Failbacks::isOffered);
+        if (!bothNodesAreUp
+                || !allAreOffered
+                || Transfers.change(volumes, transfer, view).isPresent()) {
+            volumes.forEach(
+                    volume -> turn.put(volume.failbackEnded(volume.standbys().failback())));
+            return;
+        }
+        switch (transfer.phase()) {
+            case COPYING -> {
+                if (isUnchanged && new VolumeDisruptions(turn).take(volumes)) {
+                    Transfers.enter(volumes, Volume.Phase.STOPPING, turn);
+                }
+            }
+            case STOPPING -> {
+                if (volumes.stream().allMatch(volume -> Transfers.isStopped(volume, view))) {
+                    Transfers.enter(volumes, Volume.Phase.FINISHING, turn);
+                }
+            }
+            case FINISHING -> {
+                if (isUnchanged) {
+                    commit(volumes, transfer, turn);
+                }
+            }
+        }
+    }
+
+    private static void commit(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
+        Node target = turn.view().nodes().require(transfer.target());
+        for (Volume volume : volumes) {
+            turn.put(volume.failedBack(target, transfer.id(), turn.now()));
+            turn.decide(new Decision.FailoverUndone(
+                    volume, volume.home().hostname(), target.hostname(), VolumeReason.OWNER_RETURNED));
+        }
+    }
+
+    private static void end(List<Volume> volumes, Optional<Standbys.Failback> next, Turn turn) {
+        for (Volume volume : volumes) {
+            if (!volume.failbackEnded(next).equals(volume)) {
+                turn.put(volume.failbackEnded(next));
+            }
+        }
+    }
+}

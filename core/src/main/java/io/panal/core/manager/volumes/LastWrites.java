@@ -1,0 +1,44 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Task;
+import io.panal.core.store.View;
+import io.panal.core.volume.StandbyGroup;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+
+/// Records when the last task stopped writing to a group of volumes, from which the loss of a failover is counted.
+///
+/// The time is stored with the volumes, because ended tasks are deleted. The scheduler clears it in the turn that
+/// assigns the next task.
+final class LastWrites {
+    private LastWrites() {}
+
+    /// Returns the group with its present [StandbyGroup#lastWriteAt].
+    static StandbyGroup update(StandbyGroup group, Turn turn) {
+        Optional<Instant> lastWriteAt = find(group, turn);
+        return group.withVolumes(group.volumes().stream()
+                .map(volume -> volume.withLastWriteAt(lastWriteAt))
+                .toList());
+    }
+
+    private static Optional<Instant> find(StandbyGroup group, Turn turn) {
+        View view = turn.view();
+        if (group.writers(view).stream().anyMatch(task -> expiryOf(task).isEmpty())) {
+            return Optional.empty();
+        }
+        return group.writers(turn.draft().base()).stream()
+                .map(task -> view.tasks()
+                        .find(task.id())
+                        .flatMap(LastWrites::expiryOf)
+                        .orElse(turn.now()))
+                .max(Comparator.naturalOrder())
+                .or(group::lastWriteAt)
+                .or(() -> Optional.of(turn.now()));
+    }
+
+    private static Optional<Instant> expiryOf(Task task) {
+        return task.fence().flatMap(Task.Fence::expiredAt);
+    }
+}

@@ -1,0 +1,226 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.fence.Fences;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The README's database loses no row to planned work or to a disk that takes no writes. A client numbers its rows.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PartialFaultsIT {
+    private static final String VOLUME = "shop_db";
+
+    /// A file `/srv/gate/closed` keeps the database from starting on its machine, which Panal cannot foresee.
+    private static final String STACK = """
+            services:
+              db:
+                image: %s
+                entrypoint: [sh, -c, "test ! -e /gate/closed && exec docker-entrypoint.sh postgres"]
+                environment: {POSTGRES_HOST_AUTH_METHOD: trust}
+                ports: ["5432:5432"]
+                volumes: ["db:/var/lib/postgresql/data", "/srv/gate:/gate:ro"]
+            volumes:
+              db:
+                labels: {io.panal.volume.standby: 60s, io.panal.volume.takeover: auto}
+            """;
+
+    private final Set<String> committed = ConcurrentHashMap.newKeySet();
+    private final Thread client = Thread.ofPlatform().daemon().unstarted(this::insertRows);
+    private ThreeManagers swarm;
+    private Place place;
+    private String owner;
+    private volatile String standby = "one";
+    private volatile Instant lastCommitAt = Instant.EPOCH;
+
+    @BeforeAll
+    void deploy() throws Exception {
+        swarm = ThreeManagers.make("postgres");
+        place = swarm.place();
+        ThreeManagers.MACHINES.forEach(machine -> on(machine, "mkdir -p /srv/gate && sync -f /srv/gate"));
+        Path file = Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image()));
+        panal("stack", "deploy", "--detach=false", "-c", file.toString(), "shop");
+        query("create table if not exists orders (id bigint primary key)");
+        client.start();
+    }
+
+    @AfterAll
+    void remove() {
+        client.interrupt();
+        swarm.close();
+    }
+
+    /// Each test begins with rows that the standby lacks.
+    @BeforeEach
+    void awaitStandby() {
+        ThreeManagers.MACHINES.forEach(swarm::awaitWhole);
+        Eventually.is("the standby's obstacle", "", () -> inspect("Standby.Obstacle"));
+        owner = inspect("Hostname");
+        standby = inspect("Standby.Hostname");
+        assertNoRowIsLost();
+    }
+
+    @Test
+    @Order(1)
+    void theDatabaseRunsOnWhileItsDaemonIsStoppedInOrder() throws IOException {
+        String control = Files.readString(Path.of("..", "setup", "machine-daemon"));
+        List<String> started = query("select pg_postmaster_start_time()");
+
+        on(owner, "set -- term\n" + control);
+        Instant usualFailover = Instant.now().plus(Fences.LEASE).plus(Fences.MARGIN.multipliedBy(2));
+
+        Eventually.holds("a commit after the usual lease", () -> lastCommitAt, usualFailover::isBefore);
+        assertDoctorSays("its daemon was stopped");
+        assertThat(panal("events", "--since", "1h", "shop")).contains("announced its stop");
+        on(owner, "set -- start\n" + control);
+        Eventually.asserted(() -> on(
+                owner,
+                "read end _ < /run/panal/fences/*.lease; test $((end / 100 - $(cut -d. -f1 /proc/uptime))) -le 29"));
+        assertNoRowIsLost();
+        assertThat(query("select pg_postmaster_start_time()")).isEqualTo(started);
+    }
+
+    @Test
+    @Order(2)
+    void aDrainHandsTheVolumeOverWithAllRows() {
+        place.docker(standby, "node", "update", "--availability", "drain", owner)
+                .must();
+
+        assertHandedOver();
+        panal("node", "update", "--availability", "active", owner);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"manager", "worker"})
+    @Order(3)
+    void theLastRowsAreSavedFromADiskThatGoesReadOnly(String role) {
+        if (role.equals("worker")) {
+            panal("node", "demote", owner);
+            Eventually.is("its role", "Ready", () -> swarm.status(standby, owner));
+            Eventually.asserted(() -> on(owner, "docker node ls 2>&1 | grep -q 'not a swarm manager'"));
+        }
+
+        on(owner, "mount -o remount,abort /var/lib/panal");
+
+        assertHandedOver();
+        assertThat(inspect("LastTakeover.LossSeconds")).isEqualTo("0");
+        assertDoctorSays("node %s: the disk of /var/lib/panal".formatted(owner));
+        place.machine("kill", owner).must();
+        place.machine("start", owner).must();
+        panal("node", "promote", owner);
+        Eventually.asserted(() ->
+                on(owner, "docker volume ls -q | grep -q replaced && test ! -e /var/lib/panal/volumes/" + VOLUME));
+    }
+
+    @Test
+    @Order(4)
+    void aReturningOwnerGetsItsVolumeBackFromAStandbyOnWhichTheServiceNeverStarted() {
+        on(standby, "touch /srv/gate/closed");
+        place.machine("kill", owner).must();
+        Eventually.is("the owner", standby, () -> inspect("Hostname"));
+        Eventually.asserted(() -> assertThat(panal("service", "ps", VOLUME)).contains("non-zero exit (1)"));
+
+        place.machine("start", owner).must();
+
+        Eventually.is("the owner", owner, () -> inspect("Hostname"));
+        assertNoRowIsLost();
+        on(standby, "rm /srv/gate/closed");
+    }
+
+    @Test
+    @Order(5)
+    void aVolumeWithoutAStandbyMovesOffAReadOnlyDisk() {
+        panal("service", "update", "-d", "--mount-add", "source=shop_db,target=/var/lib/postgresql/data", VOLUME);
+        Eventually.asserted(
+                () -> assertThat(panal("service", "inspect", VOLUME)).contains("update completed"));
+        assertNoRowIsLost();
+        on(owner, "mount -o remount,abort /var/lib/panal");
+        Eventually.asserted(() -> assertThat(panal("volume", "ls")).contains("Unwritable"));
+
+        panal("volume", "move", VOLUME, standby);
+
+        assertHandedOver();
+    }
+
+    private void assertHandedOver() {
+        Eventually.is("the owner", standby, () -> inspect("Hostname"));
+        assertNoRowIsLost();
+        on(owner, "! pgrep -x -r D,R,S postgres");
+    }
+
+    private void assertDoctorSays(String text) {
+        Eventually.asserted(
+                () -> assertThat(place.inside(standby, "panal doctor").said()).contains(text));
+    }
+
+    private void assertNoRowIsLost() {
+        int before = committed.size();
+        Eventually.holds("new rows", committed::size, now -> now > before + 10);
+        Set<String> missing = new TreeSet<>(committed);
+        query("select id from orders").forEach(missing::remove);
+        assertThat(missing).as("committed rows that are missing").isEmpty();
+    }
+
+    private void insertRows() {
+        for (long id = 0; !client.isInterrupted(); ) {
+            try (var database = new Postgres(place.address(standby), 5432)) {
+                while (!client.isInterrupted()) {
+                    id++;
+                    database.query("insert into orders values (%d)".formatted(id));
+                    committed.add(Long.toString(id));
+                    lastCommitAt = Instant.now();
+                    LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+                }
+            } catch (IOException away) {
+                LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+            }
+        }
+    }
+
+    private List<String> query(String sql) {
+        List<String> rows = new ArrayList<>();
+        Eventually.asserted(() -> {
+            try (var database = new Postgres(place.address(standby), 5432)) {
+                rows.addAll(database.query(sql));
+            } catch (IOException notYet) {
+                throw new AssertionError(
+                        place.panal(standby, "service", "why", VOLUME).said(), notYet);
+            }
+        });
+        return rows;
+    }
+
+    private String inspect(String field) {
+        return place.panal(standby, "volume", "inspect", "-f", "{{." + field + "}}", VOLUME)
+                .said()
+                .strip();
+    }
+
+    private String panal(String... words) {
+        return place.panal(standby, words).must();
+    }
+
+    private String on(String machine, String script) {
+        return place.inside(machine, script).must();
+    }
+}

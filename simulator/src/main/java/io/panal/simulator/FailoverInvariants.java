@@ -1,0 +1,214 @@
+package io.panal.simulator;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Standby;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// Judges the automatic failovers of one fenced volume by what is really on the machines.
+///
+/// - No row is discarded that waiting within the grace would have saved, and none beyond the stated loss.
+/// - The service does not stay down while a usable copy and a suitable node exist.
+final class FailoverInvariants {
+    /// The manual's promises are repeated here, so that a change of the leader's constants breaks an invariant.
+    private static final Duration PLANNED_GRACE = Duration.ofMinutes(3);
+
+    private static final Duration SILENCE_GRACE = Duration.ofSeconds(20);
+
+    /// A machine needs this much time after its return to find the leader.
+    private static final Duration RECONNECT_TIME = Duration.ofSeconds(15);
+
+    /// The longest wait without an announcement is that for a frozen disk, or for a server after a blackout.
+    private static final Duration OUTAGE_MAX = Duration.ofSeconds(120);
+
+    private static final Duration PLANNED_OUTAGE_MAX = Duration.ofSeconds(270);
+
+    /// The accepted loss of five minutes, less what the leader must assume beyond the true last write.
+    private static final Duration USABLE_AGE = Duration.ofSeconds(240);
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private final SimulatedSwarm swarm;
+    private final String name;
+    private final Predicate<SimulatedMachine> meetsNeeds;
+    private final Map<Id<Node>, Instant> announcements = new TreeMap<>();
+    private Volume volume;
+    private Instant ownerFaultyAt = Instant.EPOCH;
+    private Instant ownerSettledAt = Instant.EPOCH;
+    private Instant avoidableSince;
+    private boolean isPlannedOutage;
+    private Optional<SimulatedMachine> leader = Optional.empty();
+    private long discardedRows;
+    private long lastDiscardedRows;
+
+    /// @param meetsNeeds whether a host has all that the service needs
+    FailoverInvariants(SimulatedSwarm swarm, String name, Predicate<SimulatedMachine> meetsNeeds) {
+        this.swarm = swarm;
+        this.name = name;
+        this.meetsNeeds = meetsNeeds;
+        volume = swarm.view().volumeNamed(name).orElseThrow();
+        avoidableSince = now();
+    }
+
+    /// Records that the leader has confirmed a machine's planned stop.
+    void onAnnounced(SimulatedMachine machine) {
+        announcements.put(machine.id(), now());
+    }
+
+    /// Returns how many acknowledged rows all changes of the owner have left behind, and no failback has regained.
+    long discardedRows() {
+        return discardedRows;
+    }
+
+    /// Runs the world while it checks both invariants.
+    ///
+    /// @throws InvariantViolation if one is broken
+    void advance(Duration duration) {
+        for (Instant end = now().plus(duration); now().isBefore(end); ) {
+            View before = swarm.view();
+            boolean _ = swarm.world()
+                    .until(
+                            () -> swarm.view().version() != before.version(),
+                            Collections.min(List.of(POLL_INTERVAL, Duration.between(now(), end))));
+            Volume next = swarm.view().volumeNamed(name).orElseThrow();
+            if (!next.owner().equals(volume.owner())) {
+                checkLoss(next);
+                ownerFaultyAt = now();
+                ownerSettledAt = Instant.EPOCH;
+                avoidableSince = now();
+            }
+            volume = next;
+            observeOwner();
+            checkOutage();
+        }
+    }
+
+    private Instant now() {
+        return swarm.world().now();
+    }
+
+    private SimulatedMachine machine(Id<Node> id) {
+        return swarm.machines().stream()
+                .filter(machine -> machine.id().equals(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private SimulatedMachine owner() {
+        return machine(volume.owner().orElseThrow());
+    }
+
+    private SimulatedVolumes disk(SimulatedMachine machine) {
+        return swarm.volumeInvariants().diskOf(machine.id());
+    }
+
+    private boolean isConnected(SimulatedMachine machine) {
+        return machine.isUp()
+                && !swarm.agentOn(machine).isHung()
+                && swarm.machine("leader")
+                        .filter(other -> swarm.network().reaches(machine, other))
+                        .isPresent();
+    }
+
+    private void observeOwner() {
+        if (!isConnected(owner())) {
+            ownerFaultyAt = now();
+        } else if (ownerFaultyAt.plus(RECONNECT_TIME).isBefore(now())) {
+            ownerSettledAt = now();
+        }
+        if (!owner().disk().isReadable()) {
+            ownerFaultyAt = now();
+            ownerSettledAt = Instant.EPOCH;
+        }
+        announcements.keySet().removeIf(node -> machine(node).isUp());
+    }
+
+    private void checkLoss(Volume next) {
+        SimulatedMachine target = machine(next.owner().orElseThrow());
+        Optional<SimulatedStandbys.Whole> standby =
+                disk(target).standbys().find(next.id(), next.home().arrival());
+        long rows = disk(owner())
+                .copy(name)
+                .filter(copy -> copy.epoch() == volume.home().epoch())
+                .map(SimulatedVolumes.Copy::rows)
+                .orElse(0L);
+        long lost = standby.map(whole -> rows - whole.copy().rows()).orElse(0L);
+        if (next.home().arrival().equals(Volume.Home.FAILBACK)) {
+            lost = rows - disk(owner()).arrivedRows(name);
+            discardedRows -= lastDiscardedRows;
+        }
+        lastDiscardedRows = Math.max(0, lost);
+        if (lost <= 0) {
+            return;
+        }
+        discardedRows += lost;
+        boolean isInPlannedGrace = announcements
+                .getOrDefault(owner().id(), Instant.EPOCH)
+                .plus(PLANNED_GRACE)
+                .isAfter(now());
+        boolean couldSendThem = ownerSettledAt.plus(SILENCE_GRACE).isAfter(now());
+        if (isInPlannedGrace || couldSendThem) {
+            throw new InvariantViolation("no row is discarded that waiting would have saved: %s loses %d from %s at %s"
+                    .formatted(name, lost, owner(), now()));
+        }
+        Duration stated =
+                next.standbys().takeover().flatMap(Standby.Takeover::loss).orElse(Duration.ZERO);
+        // The leader's figure does not cover the drift of clocks and the watcher's interval.
+        Duration tolerated =
+                stated.isZero() ? stated : stated.plus(stated.dividedBy(8)).plusSeconds(1);
+        if (standby.filter(whole -> whole.capturedAt()
+                        .plus(tolerated)
+                        .isBefore(disk(owner()).lastWriteAt()))
+                .isPresent()) {
+            throw new InvariantViolation("a failover loses no more than it says: %s says %s".formatted(name, stated));
+        }
+    }
+
+    private void checkOutage() {
+        boolean isServed = disk(owner()).lastWriteAt().plusSeconds(1).isAfter(now());
+        boolean isNeeded = swarm.view().servicesMounting(name).stream()
+                .anyMatch(service -> service.spec().replicas() > 0);
+        // A new leader starts each wait again.
+        if (isServed
+                || !isNeeded
+                || !leader.equals(swarm.machine("leader"))
+                || !(isSuitable(owner()) || hasUsableStandby())) {
+            avoidableSince = now();
+        }
+        leader = swarm.machine("leader");
+        isPlannedOutage =
+                !announcements.isEmpty() || owner().disk() == DiskState.UNMOUNTED || (isPlannedOutage && !isServed);
+        if (avoidableSince
+                .plus(isPlannedOutage ? PLANNED_OUTAGE_MAX : OUTAGE_MAX)
+                .isBefore(now())) {
+            throw new InvariantViolation("a service does not stay down beside a usable copy: down since %s with %s"
+                    .formatted(avoidableSince, volume));
+        }
+    }
+
+    private boolean isSuitable(SimulatedMachine machine) {
+        return isConnected(machine)
+                && machine.disk() == DiskState.HEALTHY
+                && meetsNeeds.test(machine)
+                && swarm.view().nodes().require(machine.id()).spec().availability() == Node.Availability.ACTIVE;
+    }
+
+    private boolean hasUsableStandby() {
+        return volume.standbys()
+                .all()
+                .filter(standby -> standby.copy().isPresent() && isSuitable(machine(standby.node())))
+                .flatMap(standby -> disk(machine(standby.node())).standbys().find(volume.id(), standby.id()).stream())
+                .anyMatch(whole -> whole.capturedAt()
+                        .plus(USABLE_AGE)
+                        .isAfter(disk(owner()).lastWriteAt()));
+    }
+}

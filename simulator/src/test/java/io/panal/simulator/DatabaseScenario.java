@@ -1,0 +1,87 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Node;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Standby;
+import io.panal.core.model.Volume;
+import java.time.Duration;
+import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
+
+/// A simulated swarm runs one database with an automatic standby, under [FailoverInvariants].
+final class DatabaseScenario {
+    static final String VOLUME = "rows";
+    static final String BIND_SOURCE = "/srv/postgresql.conf";
+
+    final SimulatedSwarm swarm;
+    final VolumeUser user;
+    final FailoverInvariants invariants;
+
+    /// @param placement JSON for the task's template; may be empty
+    DatabaseScenario(SimulatedSwarm swarm, String interval, String placement) {
+        this.swarm = swarm;
+        user = new VolumeUser(swarm);
+        swarm.volumeInvariants().fence(VOLUME);
+        String mount = VOLUME + ",io.panal.volume.takeover=auto,io.panal.volume.standby=" + interval;
+        var spec = (ObjectNode) Codec.JSON.tree(VolumeUser.spec("db", "db", 1, placement, mount));
+        spec.withArray("/TaskTemplate/ContainerSpec/Mounts")
+                .addObject()
+                .put("Type", "bind")
+                .put("Source", BIND_SOURCE)
+                .put("Target", "/conf")
+                .put("ReadOnly", true);
+        swarm.await(swarm.managers().getFirst(), user.deploy(Codec.JSON.bind(spec, ServiceSpec.class)));
+        assertThat(swarm.world()
+                        .until(
+                                () -> swarm.view()
+                                        .volumeNamed(VOLUME)
+                                        .flatMap(Volume::standby)
+                                        .flatMap(Standby::copy)
+                                        .isPresent(),
+                                Duration.ofMinutes(2)))
+                .isTrue();
+        invariants = new FailoverInvariants(swarm, VOLUME, machine -> machine.hasPath(BIND_SOURCE));
+    }
+
+    SimulatedMachine owner() {
+        return user.ownerOf(VOLUME);
+    }
+
+    Optional<SimulatedMachine> standby() {
+        return swarm.machines().stream()
+                .filter(machine ->
+                        user.volume(VOLUME).standby().map(Standby::node).equals(Optional.of(machine.id())))
+                .findFirst();
+    }
+
+    /// Returns whether a task has written a row to the volume in the last second.
+    boolean isServed() {
+        return swarm.volumeInvariants()
+                .diskOf(owner().id())
+                .lastWriteAt()
+                .plusSeconds(1)
+                .isAfter(swarm.world().now());
+    }
+
+    void stopDaemonInOrder(SimulatedMachine machine) {
+        if (swarm.stopDaemonInOrder(machine)) {
+            invariants.onAnnounced(machine);
+        }
+    }
+
+    void shutDown(SimulatedMachine machine) {
+        if (swarm.shutDown(machine)) {
+            invariants.onAnnounced(machine);
+        }
+    }
+
+    /// Asks the leader, if there is one, to change a node's availability.
+    void set(SimulatedMachine machine, Node.Availability availability) {
+        if (swarm.view().nodes().require(machine.id()).spec().availability() != availability) {
+            swarm.log().leader().ifPresent(leader -> swarm.submit(leader, user.set(machine, availability), _ -> {}));
+        }
+    }
+}

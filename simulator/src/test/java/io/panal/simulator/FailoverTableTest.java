@@ -1,0 +1,186 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.model.Condition;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Task;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Runs each row of the manual's table of faults, and compares the result with the row's last three columns.
+class FailoverTableTest {
+    private final DatabaseScenario scenario = new DatabaseScenario(
+            SimulatedSwarm.of(new World(1), 3, 3), "60s", "\"Placement\": {\"Constraints\": [\"node.role==worker\"]}");
+    private final SimulatedSwarm swarm = scenario.swarm;
+    private final SimulatedMachine owner = scenario.owner();
+    private final SimulatedMachine standby = scenario.standby().orElseThrow();
+    private final List<SimulatedMachine> managers = swarm.machines().subList(0, 3);
+    private boolean clientsReachOwner = true;
+    private int secondsAway;
+
+    static Stream<Arguments> rows() throws IOException {
+        return Files.readAllLines(Path.of("../docs/reference/standby.md")).stream()
+                .dropWhile(line -> !line.startsWith("| the owner |"))
+                .takeWhile(line -> line.startsWith("|"))
+                .skip(2)
+                .map(line -> Arguments.of(
+                        (Object[]) line.substring(2, line.length() - 2).split(" \\| ")));
+    }
+
+    @ParameterizedTest(name = "{0}; standby {1}")
+    @MethodSource("rows")
+    void panalDoesWhatTheManualSays(String ofOwner, String ofStandby, String action, String loss, String outage) {
+        pass(40);
+        Id<Task> task = scenario.user.live("db").getFirst().id();
+
+        harmStandby(ofStandby);
+        harmOwner(ofOwner);
+        pass(300);
+
+        assertThat(action).startsWith("**%s**".formatted(describeAction(task)));
+        assertThat(scenario.invariants.discardedRows() == 0 ? "none" : "since the last round")
+                .isEqualTo(loss);
+        assertThat(scenario.isServed()).isEqualTo(!outage.matches("until (you act|either is back)"));
+        if (!outage.startsWith("until")) {
+            assertThat(secondsAway).isLessThanOrEqualTo(Integer.parseInt(outage.replace(" s", "")));
+        }
+    }
+
+    private String describeAction(Id<Task> firstTask) {
+        if (scenario.user.volume(DatabaseScenario.VOLUME).home().epoch() == 1) {
+            return swarm.running().contains(firstTask) && secondsAway == 0 ? "runs on" : "waits";
+        }
+        if (!scenario.owner().equals(standby)) {
+            return scenario.owner().equals(owner) ? "gives back" : "moves";
+        }
+        return owner.isUp() && scenario.invariants.discardedRows() == 0 ? "hands over" : "fails over";
+    }
+
+    private void harmStandby(String fault) {
+        switch (fault) {
+            case "ready" -> {}
+            case "down" -> swarm.crash(standby);
+            case "drained" -> scenario.set(standby, Node.Availability.DRAIN);
+            case "disk read-only" -> swarm.changeDisk(standby, DiskState.READ_ONLY);
+            case "lacks a bind source" -> standby.removePath(DatabaseScenario.BIND_SOURCE);
+            case "daemon stopped in order for 1 minute" -> {
+                scenario.stopDaemonInOrder(standby);
+                restartAfter(60, standby);
+            }
+            case "cut off from the owner for 6 minutes" -> {
+                swarm.drop(swarm.machines().subList(3, 6), List.of(owner), SimulatedNetwork.ALL);
+                pass(360);
+            }
+            case "cannot start the service" -> {
+                swarm.images().say("db", new ImageBehaviour.Fate.Refused("its layers are damaged"));
+                swarm.world().after(Duration.ofSeconds(60), () -> standby.removePath(DatabaseScenario.BIND_SOURCE));
+                swarm.world().after(Duration.ofSeconds(70), () -> swarm.images().forget("db"));
+            }
+            default -> throw new AssertionError("no such fault of the standby: " + fault);
+        }
+        pass(7);
+    }
+
+    private void harmOwner(String fault) {
+        switch (fault) {
+            case "healthy" -> {}
+            case "daemon stopped in order for 30 s" -> interrupt(scenario::stopDaemonInOrder, 30);
+            case "daemon stopped in order for 3 minutes" -> interrupt(scenario::stopDaemonInOrder, 180);
+            case "daemon stopped in order for good" -> scenario.stopDaemonInOrder(owner);
+            case "daemon killed, back in 10 s" -> interrupt(swarm::stopDaemon, 9);
+            case "daemon killed for good" -> swarm.stopDaemon(owner);
+            case "daemon hangs" -> swarm.agentOn(owner).hang(Duration.ofHours(1));
+            case "host rebooted, back in 3 minutes" -> interrupt(scenario::shutDown, 180);
+            case "host shut down for good" -> scenario.shutDown(owner);
+            case "host without power" -> swarm.crash(owner);
+            case "host without power, back in 2 minutes" -> interrupt(swarm::crash, 120);
+            case "host without power, service at 0 replicas for 20 minutes" -> loseIdleOwner();
+            case "drained" -> scenario.set(owner, Node.Availability.DRAIN);
+            case "disk read-only" -> swarm.changeDisk(owner, DiskState.READ_ONLY);
+            case "disk unreadable" -> swarm.changeDisk(owner, DiskState.UNREADABLE);
+            case "disk frozen for good" -> swarm.changeDisk(owner, DiskState.FROZEN);
+            case "disk full" -> swarm.changeDisk(owner, DiskState.FULL);
+            case "disk not mounted" -> swarm.changeDisk(owner, DiskState.UNMOUNTED);
+            case "disk frozen for 20 s" -> {
+                swarm.changeDisk(owner, DiskState.FROZEN);
+                pass(20);
+                swarm.changeDisk(owner, DiskState.HEALTHY);
+            }
+            case "network cut for 15 s" -> cutNetwork(15);
+            case "network cut for good" -> cutNetwork(300);
+            case "overlay cut, managers reachable" -> {
+                clientsReachOwner = false;
+                swarm.agentOn(owner)
+                        .reportConditions(List.of(Condition.critical(Condition.Kind.PEERS, "it reaches no peer", "")));
+            }
+            case "quorum lost for 2 minutes" ->
+                managers.subList(0, 2).forEach(manager -> {
+                    swarm.crash(manager);
+                    restartAfter(120, manager);
+                });
+            case "all daemons stopped in order, the owner's last and for 3 minutes" -> {
+                managers.forEach(scenario::stopDaemonInOrder);
+                interrupt(scenario::stopDaemonInOrder, 180);
+                managers.forEach(manager -> restartAfter(10, manager));
+            }
+            case "blackout of 20 minutes, back a minute after the others" -> {
+                blackOut();
+                restartAfter(60, owner);
+            }
+            case "blackout of 20 minutes, never back" -> blackOut();
+            default -> throw new AssertionError("no such fault of the owner: " + fault);
+        }
+    }
+
+    private void interrupt(Consumer<SimulatedMachine> stop, int seconds) {
+        stop.accept(owner);
+        restartAfter(seconds, owner);
+    }
+
+    private void restartAfter(int seconds, SimulatedMachine machine) {
+        swarm.world().after(Duration.ofSeconds(seconds), () -> swarm.restart(machine));
+    }
+
+    private void cutNetwork(int seconds) {
+        HostFault.ISOLATED.apply(swarm, owner);
+        clientsReachOwner = false;
+        pass(seconds);
+        swarm.heal();
+        clientsReachOwner = true;
+    }
+
+    private void blackOut() {
+        swarm.machines().forEach(swarm::crash);
+        pass(1200);
+        swarm.machines().stream().filter(machine -> !machine.equals(owner)).forEach(swarm::restart);
+    }
+
+    private void loseIdleOwner() {
+        var client = new StackClient(swarm, managers.getFirst());
+        assertThat(client.panal("service", "scale", "-d", "db=0")).isZero();
+        pass(70);
+        swarm.crash(owner);
+        pass(1200);
+        assertThat(client.panal("volume", "ls")).isZero();
+        assertThat(client.printed()).contains("lacks no write");
+        assertThat(client.panal("service", "scale", "-d", "db=1")).isZero();
+    }
+
+    private void pass(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            scenario.invariants.advance(Duration.ofSeconds(1));
+            boolean isReached = clientsReachOwner || !scenario.owner().equals(owner);
+            secondsAway += scenario.isServed() && isReached ? 0 : 1;
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.model.Node;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// One or two partial faults hit a database's owner, its standby or the leader, under [FailoverInvariants].
+class PartialFaultsTest {
+    /// `-Dpanal.seeds=FROM-TO` runs other seeds.
+    @Test
+    @Timeout(3600)
+    void aFailoverComesWhenItIsNeededAndOnlyThen() {
+        String[] range = System.getProperty("panal.seeds", "1-200").split("-");
+        List<String> failures = new CopyOnWriteArrayList<>();
+        var moves = LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]))
+                .parallel()
+                .map(seed -> {
+                    var history = new History(seed);
+                    try {
+                        return history.run();
+                    } catch (RuntimeException | AssertionError broken) {
+                        failures.add("%nseed %d %s: %s".formatted(seed, history.faults, broken));
+                        return 0;
+                    }
+                })
+                .summaryStatistics();
+        assertThat(failures).isEmpty();
+        assertThat(moves.getSum()).as("changes of the owner").isGreaterThanOrEqualTo(moves.getCount() / 4);
+    }
+
+    private enum Fault {
+        DAEMON_STOPPED,
+        DAEMON_KILLED,
+        DAEMON_HUNG,
+        SHUT_DOWN,
+        POWER_LOST,
+        ISOLATED,
+        DRAINED,
+        BIND_SOURCE_LOST,
+        READ_ONLY,
+        UNREADABLE,
+        FROZEN,
+        FULL,
+        UNMOUNTED,
+        BLACKOUT,
+        NEW_LEADER
+    }
+
+    private static final class History {
+        private final List<String> faults = new ArrayList<>();
+        private final SplittableRandom chance;
+        private final SimulatedSwarm swarm;
+        private final DatabaseScenario scenario;
+
+        History(long seed) {
+            chance = new SplittableRandom(seed);
+            swarm = seed % 16 == 0
+                    ? SimulatedSwarm.voting(new World(seed), 3, 1)
+                    : SimulatedSwarm.of(new World(seed), 3, (int) (seed % 2));
+            swarm.machines().forEach(machine -> machine.drift(seed % 3 == 0 ? chance.nextInt(-50, 51) : 0));
+            scenario = new DatabaseScenario(swarm, "30s", "");
+        }
+
+        /// Returns how often the volume has changed its node.
+        long run() {
+            pass(chance.nextLong(20_000));
+            inject(scenario.owner());
+            if (chance.nextBoolean()) {
+                pass(chance.nextLong(chance.nextBoolean() ? 5_000 : 45_000));
+                inject(
+                        chance.nextBoolean()
+                                ? scenario.standby().orElse(scenario.owner())
+                                : swarm.machines().get(chance.nextInt(3)));
+            }
+            // The faults last until they are healed at a random time, or the service has left them behind.
+            int seconds = chance.nextBoolean() ? 300 : chance.nextInt(200);
+            for (int passed = 0; passed < seconds && !(changes() > 0 && scenario.isServed()); passed += 2) {
+                pass(2_000);
+            }
+            for (int passed = 0; passed < 300 && !(passed > 2 && isCalm()); passed += 2) {
+                heal();
+                pass(2_000);
+            }
+            assertThat(isCalm()).as("%s", swarm.view().volumes().all()).isTrue();
+            return changes();
+        }
+
+        private long changes() {
+            return scenario.user.volume(DatabaseScenario.VOLUME).home().epoch() - 1;
+        }
+
+        private boolean isCalm() {
+            Volume volume = scenario.user.volume(DatabaseScenario.VOLUME);
+            return scenario.isServed()
+                    && volume.transfer().isEmpty()
+                    && volume.home().former().isEmpty()
+                    && scenario.user.live("db").stream().noneMatch(Task::hasExtendedLease);
+        }
+
+        private void pass(long milliseconds) {
+            scenario.invariants.advance(Duration.ofMillis(milliseconds));
+        }
+
+        private void inject(SimulatedMachine machine) {
+            Fault fault = Fault.values()[chance.nextInt(Fault.values().length)];
+            faults.add("%s %s %s".formatted(swarm.world().now(), machine, fault));
+            switch (fault) {
+                case DAEMON_STOPPED -> scenario.stopDaemonInOrder(machine);
+                case DAEMON_KILLED -> swarm.stopDaemon(machine);
+                case DAEMON_HUNG -> swarm.agentOn(machine).hang(Duration.ofMillis(chance.nextLong(60_000)));
+                case SHUT_DOWN -> scenario.shutDown(machine);
+                case POWER_LOST -> swarm.crash(machine);
+                case ISOLATED -> HostFault.ISOLATED.apply(swarm, machine);
+                case DRAINED -> scenario.set(machine, Node.Availability.DRAIN);
+                case BIND_SOURCE_LOST -> machine.removePath(DatabaseScenario.BIND_SOURCE);
+                case READ_ONLY, UNREADABLE, FROZEN, FULL, UNMOUNTED ->
+                    swarm.changeDisk(machine, DiskState.valueOf(fault.name()));
+                case NEW_LEADER -> swarm.log().transfer();
+                case BLACKOUT -> {
+                    swarm.machines().forEach(swarm::crash);
+                    pass(chance.nextLong(400_000));
+                    swarm.machines().stream()
+                            .filter(other -> !other.equals(machine))
+                            .forEach(swarm::restart);
+                }
+            }
+        }
+
+        private void heal() {
+            swarm.heal();
+            for (SimulatedMachine machine : swarm.machines()) {
+                machine.createPath(DatabaseScenario.BIND_SOURCE);
+                if (machine.disk() != DiskState.HEALTHY) {
+                    swarm.changeDisk(machine, DiskState.HEALTHY);
+                }
+                if (!machine.isUp()) {
+                    swarm.restart(machine);
+                }
+                scenario.set(machine, Node.Availability.ACTIVE);
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.panal.volumes.keeper;
+
+import io.panal.core.model.Volume;
+import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.system.WriteProbe;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// Tests whether the file systems of this node's pinned volumes take writes. Only the keeper's thread uses it.
+///
+/// Each file system has one test at a time, on a platform thread, because a test blocks on a frozen disk.
+final class VolumeDisks {
+    private static final Duration TEST_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration RESULT_TIMEOUT = Duration.ofMillis(200);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
+
+    /// By device number, or by path if the file system does not tell even that.
+    private final Map<Object, Probe> probes = new HashMap<>();
+
+    /// @param hasFailed the result of the last test that has ended
+    private record Probe(Thread thread, Stopwatch age, AtomicBoolean hasFailed) {}
+
+    /// Returns how writes go wrong on a directory's file system; empty if they work.
+    Optional<Volume.DiskFault> findFault(Path directory) {
+        Object device = identify(directory);
+        Probe probe = probes.get(device);
+        if (probe == null || (!probe.thread().isAlive() && probe.age().hasReached(TEST_INTERVAL))) {
+            probe = start(directory, probe == null ? new AtomicBoolean() : probe.hasFailed());
+            probes.put(device, probe);
+        }
+        if (probe.hasFailed().get()) {
+            return Optional.of(Volume.DiskFault.FAILED);
+        }
+        boolean isStalled = probe.thread().isAlive() && probe.age().hasReached(STALL_TIMEOUT);
+        return isStalled ? Optional.of(Volume.DiskFault.STALLED) : Optional.empty();
+    }
+
+    /// Returns whether a test has not ended yet, so that the next look should follow soon.
+    boolean isBusy() {
+        return probes.values().stream().anyMatch(probe -> probe.thread().isAlive());
+    }
+
+    private static Object identify(Path directory) {
+        try {
+            return Files.getAttribute(directory, "unix:dev");
+        } catch (NoSuchFileException absent) {
+            return Path.of("");
+        } catch (IOException unreadable) {
+            return directory;
+        }
+    }
+
+    private static Probe start(Path directory, AtomicBoolean hasFailed) {
+        Thread thread = Thread.ofPlatform()
+                .name("volume-probe")
+                .daemon()
+                .start(() -> hasFailed.set(WriteProbe.findFailure(directory).isPresent()));
+        Interrupts.runOrReturn(() -> thread.join(RESULT_TIMEOUT.toMillis()));
+        return new Probe(thread, Stopwatch.started(), hasFailed);
+    }
+}
