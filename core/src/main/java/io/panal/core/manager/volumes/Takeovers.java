@@ -11,6 +11,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
 import io.panal.core.model.Standbys;
 import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
@@ -228,7 +229,8 @@ public final class Takeovers {
 
     /// Returns whether a task needs the volumes. Otherwise nobody gains by a failover.
     static boolean isAwaited(StandbyGroup group, View view) {
-        return group.desiredTasks(view).anyMatch(Task::isLive);
+        // A rejected task stays desired until its backoff is over.
+return group.desiredTasks(view).anyMatch(task -> task.status().state() != TaskState.COMPLETE);
     }
 
     /// Why a user may not let a volume's standby take over now; empty if they may.
