@@ -46,8 +46,17 @@ public final class Release {
     }
 
     /// @param release such as `0.2.0`; empty for the first release
+    /// @return true also for a text that is no version, which a faulty node may report
     public static boolean isOlder(String release, String other) {
-        return !other.isEmpty() && (release.isEmpty() || Version.parse(release).compareTo(Version.parse(other)) < 0);
+        if (other.isEmpty()) {
+            return false;
+        }
+        Version needed = Version.parse(other);
+        try {
+            return Version.parse(release).compareTo(needed) < 0;
+        } catch (IllegalArgumentException noVersion) {
+            return true;
+        }
     }
 
     /// Stops a node that is too old to read what a newer node has written.
