@@ -4,33 +4,41 @@
   speed   transactions a second without a standby, with one, and without again; the pauses and the rounds
   power   the database's server loses its network and all its processes in a round, and the standby takes over by itself. Twice:
           first the leader's server, then the one that has taken over, which may lead by then.
-          The host's page cache survives, unlike a real server's
+          Its unflushed writes are lost
+  drain   the database's node is drained
+  disk    its disk goes read-only
+  stop    its daemon is stopped in order for each time of --stops
+  reboot  its server is shut down in order, and started again
 
 A client inserts 20 numbered rows a second through a server that stays; the rows lost are given as the seconds in which they were
 acknowledged. After each take-over, pgbench's sums must agree and pg_amcheck must pass. All machines share this host's cores and disk.
 
-    bench/standby.py [--megabytes 1000] [--interval 60] [--rounds 2] [--clients 2] [--only speed,power]
+    bench/standby.py [--megabytes 1000] [--interval 60] [--rounds 2] [--clients 2] [--only speed,power] [--stops 10,30,180]
 
-Needs root, a built tree, PostgreSQL's programs (Debian: postgresql), and 12 times the size free on the disk. Takes 14 minutes.
+Needs root, a built tree, PostgreSQL's programs (Debian: postgresql), and 12 times the size free on the disk. Takes 30 minutes.
 """
-import argparse, contextlib, glob, itertools, os, re, shlex, shutil, signal, socket, struct, subprocess, sys, tempfile, threading, time
+import argparse, contextlib, glob, itertools, os, re, select, shlex, shutil, signal, socket, struct, subprocess, sys, tempfile, threading, time
 
-from managers import PROGRAM, call
+from managers import PROGRAM, ROOT, call
 
 arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 arguments.add_argument("--megabytes", type=int, default=1000)
 arguments.add_argument("--interval", type=int, default=60)
 arguments.add_argument("--rounds", type=int, default=2, help="the intervals of each measurement of speed")
 arguments.add_argument("--clients", type=int, default=2)
-arguments.add_argument("--only", default="speed,power")
+arguments.add_argument("--only", default="speed,power,drain,disk,stop,reboot")
+arguments.add_argument("--stops", default="10,30,180", help="seconds")
+arguments.add_argument("--flush", default="", help="the volume's flush command")
 arguments.add_argument("--cidr", default="192.168.244.1/24")
 arguments.add_argument("--directory", default="/var/tmp", help="for the machines; on btrfs, rounds use snapshots")
 options = arguments.parse_args()
 NODES = ["standby-1", "standby-2", "standby-3"]
 MOUNT = "source=db,target=/var/lib/postgresql/data"
 STANDBY = f",volume-label=io.panal.volume.standby={options.interval}s,volume-label=io.panal.volume.takeover=auto"
+STANDBY += f",volume-label=io.panal.volume.flush={options.flush}" if options.flush else ""
 SUMS = """select sum(abalance) from pgbench_accounts union select sum(tbalance) from pgbench_tellers
     union select sum(bbalance) from pgbench_branches union select coalesce(sum(delta), 0) from pgbench_history"""
+STARTED = "select extract(epoch from pg_postmaster_start_time())"
 os.environ["PATH"] = ":".join([*glob.glob("/usr/lib/postgresql/*/bin"), os.environ["PATH"]])
 os.environ.update(PGUSER="postgres", PGCONNECT_TIMEOUT="10")
 # Cleans up as after Ctrl-C.
@@ -160,32 +168,89 @@ class Writer(threading.Thread):
         return said
 
 
-def cut(writer):
-    """Returns the lost node."""
-    until("a standby", lambda: standby()["CopiedAt"])
-    lost = get("/panal/volumes/db")["Hostname"]
+def cut_power(node):
+    # Further rounds give the copy a long write-ahead log to replay.
+    time.sleep(options.interval * 1.5)
+    until("the end of a round", lambda: not standby()["IsCopying"])
+    until("the next round", lambda: standby()["IsCopying"])
+    machine("kill", node)
+    return lambda: machine("start", node)
+
+
+def await_handover(node):
+    until("another owner", lambda: get("/panal/volumes/db")["Hostname"] != node)
+
+
+def drain(node):
+    panal("node", "update", "--availability", "drain", node)
+    await_handover(node)
+    return lambda: panal("node", "update", "--availability", "active", node)
+
+
+def fail_disk(node):
+    machine("ssh", node, "mount -o remount,abort /var/lib/panal")
+    await_handover(node)
+    return lambda: (machine("kill", node), machine("start", node))
+
+
+def stop_daemon(node, seconds):
+    control = open(f"{ROOT}/setup/machine-daemon").read()
+    machine("ssh", node, "set -- term\n" + control)
+    time.sleep(seconds)
+    machine("ssh", node, "set -- start\n" + control)
+    until("its daemon", lambda: machine("ssh", node, "panal node ls"))
+
+
+def reboot(node):
+    machine("stop", node)
+    time.sleep(45)
+    machine("start", node)
+
+
+def watch_end(node):
+    """Returns a list that gets the time at which the node's PostgreSQL has ended."""
+    namespace = os.readlink(f"/proc/{first_process(node)}/root/proc/{machine('ssh', node, 'pgrep -ox postgres')}/ns/pid")
+    postmasters = []
+    for process in run("pgrep", "-x", "postgres").split():
+        with contextlib.suppress(OSError):
+            if os.readlink(f"/proc/{process}/ns/pid") == namespace and re.search(r"NSpid:.*\t1\n", open(f"/proc/{process}/status").read()):
+                postmasters.append(os.pidfd_open(int(process)))
+    ends = []
+    threading.Thread(target=lambda: (select.select(postmasters, [], []), ends.append(time.time())), daemon=True).start()
+    return ends
+
+
+def suffer(name, fault, goal, writer):
+    """Applies a fault to the database's node under pgbench, prints what it has cost, and runs the repair that the fault returns."""
+    until("three managers", lambda: all(node["Status"]["State"] == "ready" and node["ManagerStatus"]["Reachability"] == "reachable" for node in get("/nodes")))
+    until("a standby", lambda: not standby()["Obstacle"])
+    node = get("/panal/volumes/db")["Hostname"]
     use(standby()["Hostname"])
-    role, process = "the leader" if leader() == lost else "a follower", first_process(lost)
+    name += ", the leader" if leader() == node else ", a follower"
+    started, ends = ask(STARTED), watch_end(node)
     with pgbench(3600):
         time.sleep(options.interval / 4)
-        until("the end of a round", lambda: not standby()["IsCopying"])
-        until("the next round", lambda: standby()["IsCopying"])
-        # Without its network first, the kernel would tell the others that the connections are closed.
-        run("nsenter", "-t", str(process), "-n", "ip", "link", "set", "eth0", "down")
+        first = len(writer.rows) - 1
+        repair = fault(node)
         at = time.monotonic()
-        machine("kill", lost)
         until("the next commit", lambda: writer.rows[-1][1] > at)
     rows, writer.rows = writer.rows, []
     kept = set(map(int, ask("table marks").split()))
     missing = [acknowledged for number, _, acknowledged in rows if number not in kept]
-    seconds = next(acknowledged for _, sent, acknowledged in rows if sent > at) - at
-    print(f"| {role}: seconds from the cut to the next commit | {seconds:.1f} | at most 60 |")
-    print(f"| {role}: seconds of rows lost | {at - min(missing, default=at):.1f} | at most {options.interval} and a round |", flush=True)
+    gap, resumed = max((after[2] - before[2], after[2]) for before, after in zip(rows[first:], rows[first + 1:]))
+    restarted = ask(STARTED)
+    if restarted != started and not (ends and ends[0] < float(restarted)):
+        sys.exit("two PostgreSQL servers have run at once")
+    recovery = "it ran on" if restarted == started else f"{time.time() - time.monotonic() + resumed - float(restarted):.1f} of them in PostgreSQL's start"
+    print(f"| {name}: seconds without a commit | {gap:.1f}; {recovery} | {goal} |")
+    wanted = f"at most {options.interval} s and a round" if fault is cut_power else "0"
+    print(f"| {name}: rows lost | {len(missing)}, of {max(missing, default=0) - min(missing, default=0):.0f} s | {wanted} |", flush=True)
     if len(ask(SUMS).split()) != 1:
         sys.exit("pgbench's sums differ")
     run("pg_amcheck", "--install-missing", "--heapallindexed", "postgres")
     told("the sums agree, and pg_amcheck passes")
-    return lost
+    if repair:
+        repair()
 
 
 def measure():
@@ -218,10 +283,16 @@ def measure():
         print(f"| transactions a second with a standby, of those without | {beside:.0f} / {without:.0f} = {beside / without:.2f} | at least 0.9 |")
         print(f"| seconds of the longest pause | {max(pause for pause, _ in rounds):.2f} | at most {options.interval / 10} |")
         print(f"| seconds of the longest round | {max(took for _, took in rounds):.1f} | at most {options.interval} |", flush=True)
-    if "power" in options.only:
-        machine("start", cut(writer))
-        until("three managers", lambda: all(node["Status"]["State"] == "ready" and node["ManagerStatus"]["Reachability"] == "reachable" for node in get("/nodes")))
-        cut(writer)
+    faults = {
+        "power": [("power cut", cut_power, "at most 40")] * 2,
+        "drain": [("drain", drain, "at most 10")],
+        "disk": [("read-only disk", fail_disk, "at most 45")],
+        "stop": [(f"daemon stopped for {stop} s", lambda node, stop=stop: stop_daemon(node, int(stop)), "") for stop in options.stops.split(",")],
+        "reboot": [("reboot of 45 s", reboot, "")],
+    }
+    for kind in options.only.split(","):
+        for name, fault, goal in faults.get(kind, []):
+            suffer(name, fault, goal, writer)
 
 
 os.environ["MACHINE_STORAGE_PATH"] = tempfile.mkdtemp(prefix="panal-bench-standby-", dir=options.directory)
