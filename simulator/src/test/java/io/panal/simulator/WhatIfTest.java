@@ -72,9 +72,11 @@ class WhatIfTest {
         user.ask(user.deploy(VolumeUser.spec(
                 "db", "db", 1, "", "rows,io.panal.volume.standby=60s,io.panal.volume.takeover=" + takeover)));
         assertThat(only(kind, ask(false)).effect()).contains(words);
-        assertThat(only(kind, ask(false)).dataAgeSeconds().orElseThrow()).isBetween(15L, 30L);
+        assertThat(only(kind, ask(false)).dataAgeSeconds().orElseThrow())
+                .as("the age of the second round")
+                .isBetween(10L, 15L);
         assertThat(ask(false).survives()).isEqualTo(takeover.equals("auto"));
-        assertThat(ask(true).survives()).as("a drain uses no standby").isFalse();
+        assertThat(ask(true).survives()).as("a drain hands over to the standby").isTrue();
     }
 
     @Test

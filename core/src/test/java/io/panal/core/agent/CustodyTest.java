@@ -55,7 +55,8 @@ class CustodyTest {
             missing         | FILLED  | 3 | -       | KEPT
             removing        | FILLED  | 3 | -       | DELETE
             removing        | FILLED  | 0 | -       | GONE
-            hold            | FILLED  | 2 | frozen  | NOTHING
+            hold            | FILLED  | 2 | frozen  | KEPT
+            hold            | NOTHING | 0 | -       | RELEASED
             hold            | FILLED  | 2 | -       | FREEZE
             release         | FILLED  | 2 | frozen  | SET_ASIDE
             release         | FILLED  | 0 | -       | RELEASED
