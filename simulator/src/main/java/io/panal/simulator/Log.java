@@ -10,6 +10,8 @@ import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -23,6 +25,7 @@ abstract class Log {
     private final List<Committed> entries = new ArrayList<>();
     private final List<Long> digests = new ArrayList<>();
     private View view = View.EMPTY;
+    private Instant proposedAt = World.BEGINNING;
 
     abstract void start();
 
@@ -55,6 +58,16 @@ abstract class Log {
     /// Differences between the members and the state's managers.
     List<String> open() {
         return List.of();
+    }
+
+    /// Records that some manager, which may be deposed, has proposed a batch.
+    final void onProposal(Instant now) {
+        proposedAt = now;
+    }
+
+    /// Returns the time since the last proposal, by a machine's clock.
+    final Duration idleTime(Instant now, SimulatedMachine machine) {
+        return machine.measure(Duration.between(proposedAt, now));
     }
 
     /// The newest committed state.

@@ -64,8 +64,12 @@ public final class SimulatedMachine {
 
     /// Its monotonic clock.
     Duration uptime() {
-        Duration since = Duration.between(driftSince, world.now());
-        return uptimeThen.plus(since).plusNanos(since.toMillis() * 1000 * driftPerMille);
+        return uptimeThen.plus(measure(Duration.between(driftSince, world.now())));
+    }
+
+    /// Returns the length that its drifting clock gives a period.
+    Duration measure(Duration period) {
+        return period.plusNanos(period.toMillis() * 1000 * driftPerMille);
     }
 
     /// From now on its clocks run so much too fast, or too slowly if negative. A fence tolerates 50.

@@ -104,7 +104,7 @@ final class SimulatedManagerRole {
         observe();
         long seed = world.chance().nextLong();
         ManagerEvent.Chance chance = new ManagerEvent.Chance(seed, "simulated " + seed);
-        hear(new ManagerEvent.Led(term, view, machine.id(), chance));
+        hear(new ManagerEvent.Led(term, view, machine.id(), chance, log.idleTime(world.now(), machine)));
     }
 
     void deposed() {
@@ -178,7 +178,10 @@ final class SimulatedManagerRole {
 
     private void perform(ManagerEffect effect) {
         switch (effect) {
-            case ManagerEffect.Propose(long term, long batch, Batch changes) -> log.propose(this, term, batch, changes);
+            case ManagerEffect.Propose(long term, long batch, Batch changes) -> {
+                log.onProposal(world.now());
+                log.propose(this, term, batch, changes);
+            }
             case ManagerEffect.Reply(long request, Response response) ->
                 Optional.ofNullable(waiting.remove(request)).ifPresent(asker -> asker.accept(response));
             case ManagerEffect.Assign(Id<Node> _, String session, var assignments) ->

@@ -366,6 +366,19 @@ class StandbysTest {
     }
 
     @Test
+    void theElectionCountsTowardsTheLeaseOfALeaderThatLosesItsPower() {
+        var scenario = new DatabaseScenario(SimulatedSwarm.voting(new World(1), 3, 0), "60s", "");
+        SimulatedMachine leader = scenario.swarm.machine("leader").orElseThrow();
+        scenario.user.ask(scenario.user.move("rows", leader));
+        assertThat(scenario.owner()).isEqualTo(leader);
+
+        scenario.swarm.crash(leader);
+        scenario.swarm.world().advance(Duration.ofMillis(33_500));
+
+        assertThat(scenario.owner()).isNotEqualTo(leader);
+    }
+
+    @Test
     void aFullDiskUsesUpNoRestartAttempt() {
         user.ask(user.deploy(
                 VolumeUser.spec("db", "db", 1, WORKERS + ", \"RestartPolicy\": {\"MaxAttempts\": 2}", AUTO)));

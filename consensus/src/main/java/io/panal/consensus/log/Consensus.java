@@ -317,6 +317,13 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
+    /// Returns a lower bound for the time since an earlier leader proposed an entry that is in this leader's log.
+    ///
+    /// @param term the term in which this member leads
+    public Duration idleTimeBefore(long term) {
+        return watch.idleTimeBefore(term);
+    }
+
     /// Why the disk cannot store entries now, in a sentence for a user; empty if it can.
     public Optional<String> shortage() {
         return room.shortage();

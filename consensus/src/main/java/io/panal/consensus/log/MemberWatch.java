@@ -31,6 +31,7 @@ final class MemberWatch implements MemberEvents {
     private final ConsensusListener listener;
     private final DiskRoom room;
     private final LogExtent extent;
+    private final LastAppend lastAppend = new LastAppend();
     private final Thread watch;
     private volatile boolean ended;
     private long checks;
@@ -164,6 +165,14 @@ final class MemberWatch implements MemberEvents {
         consensus.snapshots().takeOnly();
     }
 
+    Duration idleTimeBefore(long term) {
+        return consensus
+                .division()
+                .filter(division -> division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING)
+                .map(division -> lastAppend.ageBefore(term, division.getRaftLog()))
+                .orElse(Duration.ZERO);
+    }
+
     boolean isRemoved() {
         return gone;
     }
@@ -247,6 +256,9 @@ final class MemberWatch implements MemberEvents {
                 // Before that, there is no applied index.
                 if (state == LifeCycle.State.RUNNING) {
                     checkProgress(division);
+                    if (!division.getInfo().isLeader()) {
+                        lastAppend.observe(division.getRaftLog());
+                    }
                     extent.note(division.getRaftLog());
                 }
             }

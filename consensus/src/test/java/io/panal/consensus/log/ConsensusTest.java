@@ -8,6 +8,7 @@ import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.log.Cluster.MemberUnderTest;
 import io.panal.kernel.testing.RequiresRoot;
+import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -392,5 +393,20 @@ class ConsensusTest {
         a.hearAddress("b", "127.0.0.1:2377");
 
         assertThat(a.addresses()).containsEntry("b", "127.0.0.2:2377");
+    }
+
+    @Test
+    void aNewLeaderNeverOverstatesTheAgeOfItsPredecessorsLastEntry() throws Exception {
+        MemberUnderTest first = cluster.bootstrap("a");
+        cluster.join("b");
+        cluster.join("c");
+        Stopwatch sinceProposal = Stopwatch.started();
+        cluster.write("x");
+
+        cluster.stop(first);
+
+        MemberUnderTest next = cluster.leader();
+        assertThat(next.consensus.idleTimeBefore(next.term)).isLessThanOrEqualTo(sinceProposal.elapsed());
+        assertThat(next.consensus.idleTimeBefore(next.term + 1)).isZero();
     }
 }

@@ -99,6 +99,7 @@ final class Leadership {
         members.beginAnew();
         this.time = onwards(led.view(), now);
         this.dispatcher = new Dispatcher(limits, time(now));
+        dispatcher.leases().creditElection(led.idleTime());
         this.quarantine = dispatcher.quarantine();
     }
 

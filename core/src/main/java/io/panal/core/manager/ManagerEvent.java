@@ -23,7 +23,12 @@ public sealed interface ManagerEvent {
     /// This node has become the leader. The view contains everything that was committed before.
     ///
     /// @param chance random values for the whole term
-    record Led(long term, View view, Id<Node> self, Chance chance) implements ManagerEvent {}
+    /// @param idleTime a lower bound for the time since an earlier leader proposed a batch that was committed
+    record Led(long term, View view, Id<Node> self, Chance chance, Duration idleTime) implements ManagerEvent {
+        public Led(long term, View view, Id<Node> self, Chance chance) {
+            this(term, view, self, chance, Duration.ZERO);
+        }
+    }
 
     /// @param names seed for the ids of tasks
     /// @param secrets seed for keys: at least 256 unpredictable bits, in any encoding

@@ -457,7 +457,7 @@ public final class ManagerRole implements AutoCloseable {
         @Override
         public void leadershipGained(long term) {
             whenStarted(() -> {
-                runtime.led(term);
+                runtime.led(term, consensus().idleTimeBefore(term));
                 liveness.led();
                 notifyLeaderListeners();
             });

@@ -202,15 +202,16 @@ public final class ManagerRuntime implements AutoCloseable {
         return leadingTerm;
     }
 
-    void led(long term) {
+    void led(long term, Duration idleTime) {
         loads = Map.of();
         traffic = Map.of();
         quarantined = Map.of();
         LOG.log(
                 INFO,
-                () -> "leading term=%d version=%d".formatted(term, state.view().version()));
+                () -> "leading term=%d version=%d idle=%dms"
+                        .formatted(term, state.view().version(), idleTime.toMillis()));
         Voters _ = members.observe();
-        loop.tell(new ManagerEvent.Led(term, state.view(), self, randomNumbers()));
+        loop.tell(new ManagerEvent.Led(term, state.view(), self, randomNumbers(), idleTime));
         // This comes last, because the actor refuses a command that overtakes this event.
         leadingTerm = term;
     }

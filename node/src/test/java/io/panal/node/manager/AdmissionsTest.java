@@ -62,7 +62,7 @@ class AdmissionsTest {
         var details = new MembershipFile.Details("cluster", "self", true, "", "", "", List.of(), Optional.empty());
         put(Managers.founding(InitSettings.NONE, details, authority).cluster());
         enter(Membership.Phase.WORKER);
-        runtime.led(1);
+        runtime.led(1, Duration.ZERO);
     }
 
     private void put(Stored<?> object) {

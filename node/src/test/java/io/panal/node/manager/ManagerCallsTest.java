@@ -62,7 +62,7 @@ class ManagerCallsTest {
 
     @BeforeEach
     void lead() {
-        runtime.led(1);
+        runtime.led(1, Duration.ZERO);
         apply(new Change.Put(Node.admitted(new Id<>("other"), Node.Role.MANAGER, "10.0.0.2")));
     }
 

@@ -107,7 +107,7 @@ class ManagerRuntimeTest {
     void greet() throws Exception {
         Change admitted = new Change.Put(Node.admitted(LOUD, Node.Role.WORKER, "192.168.0.2"));
         state.apply(1, 1, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(admitted))));
-        runtime.led(1);
+        runtime.led(1, Duration.ZERO);
         say(new Upward.Hello(NodeDescription.describe("0", NodeOptions.NONE, TlsFacts.NONE), "", ""));
         assertThat(session.closed).isEmpty();
     }
@@ -133,7 +133,7 @@ class ManagerRuntimeTest {
             }
         };
 
-        runtime.led(2);
+        runtime.led(2, Duration.ZERO);
 
         assertThat(meanwhile).containsOnly(false);
         assertThat(runtime.isLeading()).isTrue();
@@ -151,7 +151,7 @@ class ManagerRuntimeTest {
         session.closing.lock();
         try {
             // The next term does not know the session, and answers each heartbeat by ending it.
-            runtime.led(2);
+            runtime.led(2, Duration.ZERO);
             flood.start();
             while (flood.isAlive() && flood.getState() != Thread.State.TIMED_WAITING) {
                 Thread.yield();
@@ -187,7 +187,7 @@ class ManagerRuntimeTest {
         List<Thread> senders = new ArrayList<>();
         session.closing.lock();
         try {
-            runtime.led(2);
+            runtime.led(2, Duration.ZERO);
             say(new Upward.Heartbeat());
             for (int i = 0; i < 6; i++) {
                 senders.add(Thread.ofPlatform().start(() -> say(large)));

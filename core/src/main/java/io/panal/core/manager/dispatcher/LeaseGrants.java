@@ -17,6 +17,7 @@ import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -26,26 +27,30 @@ import java.util.TreeMap;
 /// Grants the leases of fenced tasks, and ends in the state each task whose lease has certainly ended on its host.
 ///
 /// A grant is sent when the batch of the turn that took its request is committed, so a quorum has followed this
-/// leader after the request was sent. Therefore a new leader may count each lease from its own beginning.
+/// leader after the request was sent. Therefore a new leader may count each lease from when its log last grew.
 public final class LeaseGrants {
     /// One entry of the log serves all requests of this time.
     private static final Duration GRANT_INTERVAL = Duration.ofMillis(500);
+
+    /// Limits the credit, so that nodes get most of a lease to find a leader after a long time without one.
+    private static final Duration ELECTION_CREDIT_MAX = Duration.ofSeconds(6);
 
     private final NavigableMap<Id<Node>, ManagerEvent.LeasesRequested> requests = new TreeMap<>();
     private final NavigableMap<Id<Task>, LeaseEnd> ends = new TreeMap<>();
     private final List<ManagerEffect> unconfirmed = new ArrayList<>();
     private Instant grantAt = Instant.EPOCH;
     private Instant checkAt = Instant.EPOCH;
+    private Duration electionCredit = Duration.ZERO;
 
     /// Holds the two times at which a lease counts as over.
     ///
     /// @param expected when the task stops if all clocks are right; lost writes are counted up to then
     /// @param certain when a successor may start
     private record LeaseEnd(Instant expected, Instant certain) {
-        static LeaseEnd of(Task task, Instant grantedAt, Instant now) {
+        static LeaseEnd of(Task task, Instant grantedAt, Instant grantedBefore) {
             Duration lease = task.hasExtendedLease() ? Fences.PLANNED_STOP_GRACE : Fences.LEASE;
             Duration margin = task.hasExtendedLease() ? Fences.EXTENDED_MARGIN : Fences.MARGIN;
-            return new LeaseEnd(grantedAt.plus(lease), now.plus(lease).plus(margin));
+            return new LeaseEnd(grantedAt.plus(lease), grantedBefore.plus(lease).plus(margin));
         }
 
         LeaseEnd plus(Duration shift) {
@@ -73,6 +78,11 @@ public final class LeaseGrants {
         }
     }
 
+    /// Counts the time of the election towards the leases of earlier leaders. Call it before the first turn.
+    public void creditElection(Duration idleTime) {
+        electionCredit = Collections.min(List.of(idleTime, ELECTION_CREDIT_MAX));
+    }
+
     void leapt(Duration by) {
         ends.replaceAll((_, end) -> end.plus(by));
     }
@@ -96,6 +106,7 @@ public final class LeaseGrants {
         }
         if (!checkAt.isAfter(turn.now())) {
             silence(turn);
+            electionCredit = Duration.ZERO;
         }
     }
 
@@ -191,7 +202,7 @@ public final class LeaseGrants {
     private void inherit(Task task, Turn turn) {
         Instant grantedAt =
                 turn.draft().base().committedAt().filter(turn.now()::isAfter).orElse(turn.now());
-        LeaseEnd end = LeaseEnd.of(task, grantedAt, turn.now());
+        LeaseEnd end = LeaseEnd.of(task, grantedAt, turn.now().minus(electionCredit));
         ends.put(task.id(), end);
         if (end.expected().isBefore(turn.now()) && !turn.isFull()) {
             turn.put(task.withFence(task.fence().map(fence -> fence.expired(end.expected()))));
