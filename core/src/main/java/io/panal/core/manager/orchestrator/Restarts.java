@@ -76,11 +76,23 @@ final class Restarts {
         if (!placement.isMisplaced(task)) {
             return false;
         }
-        boolean mayGo = budget.take(task) || placement.mustFollow(task);
+        boolean yields = budget.protects(task) && isSiblingMoving(task);
+        boolean mayGo = (!yields && budget.take(task)) || placement.mustFollow(task);
         if (!mayGo) {
             plan.askAt(DisruptionBudget.retryAt(turn));
         }
         return mayGo;
+    }
+
+    /// Returns whether another member is about to leave the task's node with its volume. That one goes first,
+    /// because it returns its share of the budget, and a member that waits for its node does not.
+    private boolean isSiblingMoving(Task task) {
+        return view.mounts()
+                .namesOf(task.serviceId())
+                .flatMap(name -> view.volumeNamed(name).stream())
+                .anyMatch(volume -> volume.transfer().isPresent()
+                        && !volume.isHeld()
+                        && volume.owner().equals(task.nodeId()));
     }
 
     /// Whether a job's task has succeeded.
