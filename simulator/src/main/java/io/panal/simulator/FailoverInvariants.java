@@ -59,9 +59,9 @@ final class FailoverInvariants {
         avoidableSince = now();
     }
 
-    /// Records that the leader has confirmed a machine's planned stop.
-    void onAnnounced(SimulatedMachine machine) {
-        announcements.put(machine.id(), now());
+    /// Records a machine's planned stop. One that the leader has not confirmed may get its grace, but need not.
+    void onAnnounced(SimulatedMachine machine, boolean isConfirmed) {
+        announcements.put(machine.id(), isConfirmed ? now() : announcements.getOrDefault(machine.id(), Instant.EPOCH));
     }
 
     /// Returns how many acknowledged rows all changes of the owner have left behind, and no failback has regained.

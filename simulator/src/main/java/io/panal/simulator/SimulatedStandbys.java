@@ -66,6 +66,9 @@ final class SimulatedStandbys {
     }
 
     Optional<VolumeReports.News> keep(VolumeOrder order, VolumeOrder.KeepStandby keep) {
+        if (machine.disk() == DiskState.UNMOUNTED) {
+            return Optional.of(new VolumeReports.NoStandby(keep.standby()));
+        }
         String round = keep.standby() + keep.round();
         if (keep.source().isPresent() && rounds.putIfAbsent(round, Optional.empty()) == null) {
             Duration delay = step();

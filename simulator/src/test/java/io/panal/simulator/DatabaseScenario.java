@@ -67,15 +67,11 @@ final class DatabaseScenario {
     }
 
     void stopDaemonInOrder(SimulatedMachine machine) {
-        if (swarm.stopDaemonInOrder(machine)) {
-            invariants.onAnnounced(machine);
-        }
+        invariants.onAnnounced(machine, swarm.stopDaemonInOrder(machine));
     }
 
     void shutDown(SimulatedMachine machine) {
-        if (swarm.shutDown(machine)) {
-            invariants.onAnnounced(machine);
-        }
+        invariants.onAnnounced(machine, swarm.shutDown(machine));
     }
 
     /// Asks the leader, if there is one, to change a node's availability.

@@ -116,6 +116,10 @@ class FailoverTableTest {
                 pass(20);
                 swarm.changeDisk(owner, DiskState.HEALTHY);
             }
+            case "bind source gone, and the task restarts" -> {
+                owner.removePath(DatabaseScenario.BIND_SOURCE);
+                swarm.kill(scenario.user.live("db").getFirst());
+            }
             case "network cut for 15 s" -> cutNetwork(15);
             case "network cut for good" -> cutNetwork(300);
             case "overlay cut, managers reachable" -> {

@@ -11,18 +11,27 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// One or two partial faults hit a database's owner, its standby or the leader, under [FailoverInvariants].
 class PartialFaultsTest {
-    /// `-Dpanal.seeds=FROM-TO` runs other seeds.
+    /// These seeds have each found a fault.
+    private static final String REGRESSIONS = "570,1830,1924,2536,2918";
+
+    /// `-Dpanal.seeds=FROM-TO,SEED,...` runs other seeds.
     @Test
     @Timeout(3600)
     void aFailoverComesWhenItIsNeededAndOnlyThen() {
-        String[] range = System.getProperty("panal.seeds", "1-200").split("-");
+        long[] seeds = Stream.of(System.getProperty("panal.seeds", "1-150," + REGRESSIONS)
+                        .split(","))
+                .map(range -> range.split("-"))
+                .flatMapToLong(
+                        ends -> LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])))
+                .toArray();
         List<String> failures = new CopyOnWriteArrayList<>();
-        var moves = LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]))
+        var moves = LongStream.of(seeds)
                 .parallel()
                 .map(seed -> {
                     var history = new History(seed);
@@ -30,6 +39,7 @@ class PartialFaultsTest {
                         return history.run();
                     } catch (RuntimeException | AssertionError broken) {
                         failures.add("%nseed %d %s: %s".formatted(seed, history.faults, broken));
+                        System.out.println(failures.getLast());
                         return 0;
                     }
                 })

@@ -389,4 +389,24 @@ class StandbysTest {
 
         assertThat(user.places("db")).containsExactly(second);
     }
+
+    /// A new leader ends the lease of a manager before it finds that manager down (seed 1924).
+    @ParameterizedTest(name = "back after {0} s: epoch {1}")
+    @CsvSource({"75, 1", "100, 2"})
+    void afterABlackoutNoTaskIsAssignedToASilentOwner(int seconds, long epoch) {
+        var scenario = new DatabaseScenario(SimulatedSwarm.of(new World(1), 3, 0), "60s", "");
+        SimulatedMachine owner = scenario.owner();
+        scenario.swarm.machines().forEach(scenario.swarm::crash);
+        scenario.invariants.advance(Duration.ofMinutes(20));
+
+        scenario.swarm.machines().stream()
+                .filter(machine -> !machine.equals(owner))
+                .forEach(scenario.swarm::restart);
+        scenario.invariants.advance(Duration.ofSeconds(seconds));
+        scenario.swarm.restart(owner);
+        scenario.invariants.advance(Duration.ofSeconds(10));
+
+        assertThat(scenario.user.volume("rows").home().epoch()).isEqualTo(epoch);
+        assertThat(scenario.isServed()).isTrue();
+    }
 }

@@ -1,5 +1,6 @@
 package io.panal.core.volume;
 
+import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
@@ -144,11 +145,15 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
 
     /// A full disk and a cut overlay harm tasks that run. The node's other conditions only keep tasks from starting.
     private boolean isImpaired(View view) {
-        return view.nodes().require(owner()).conditions().stream()
+        Node node = view.nodes().require(owner());
+        boolean harmsRunningTasks = node.conditions().stream()
                 .filter(Condition::hindersTasks)
-                .anyMatch(condition -> condition.kind() == Condition.Kind.DISK
-                        || condition.kind() == Condition.Kind.PEERS
-                        || desiredTasks(view).anyMatch(StandbyGroup::awaitsStart));
+                .anyMatch(condition ->
+                        condition.kind() == Condition.Kind.DISK || condition.kind() == Condition.Kind.PEERS);
+        return harmsRunningTasks
+                || (desiredTasks(view).anyMatch(StandbyGroup::awaitsStart)
+                        && (node.isImpaired()
+                                || Destinations.hostObstacle(group, node, view).isPresent()));
     }
 
     private static boolean awaitsStart(Task task) {

@@ -49,7 +49,8 @@ public final class Destinations {
                 .map(requirement -> "%s has not checked %s yet".formatted(node.hostname(), requirement));
     }
 
-    private static Optional<String> hostObstacle(VolumeClaims.Group group, Node node, View view) {
+    /// Returns what a node's host lacks for the group's services, such as a bind source.
+    public static Optional<String> hostObstacle(VolumeClaims.Group group, Node node, View view) {
         return group.services().stream()
                 .flatMap(
                         service -> NodeSuitability.forService(service, view)

@@ -6,7 +6,6 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
-import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.StandbyGroup;
@@ -101,12 +100,15 @@ final class StandbyPlaces {
         View view = turn.view();
         return group.findFault(view)
                 .map(fault -> new Standby.Outage(
-                        turn.now(),
-                        Takeovers.isOwnerInPlannedStop(group, view),
-                        fault,
-                        group.writers(view).stream()
-                                .anyMatch(task -> task.fence()
-                                        .flatMap(Task.Fence::expiredAt)
-                                        .isPresent())));
+                        turn.now(), Takeovers.isOwnerInPlannedStop(group, view), fault, followsBlackout(group, turn)));
+    }
+
+    /// Returns whether the standby lacks writes, the last of which was long before anybody missed the owner.
+    private static boolean followsBlackout(StandbyGroup group, Turn turn) {
+        return group.copy().isPresent()
+                && group.loss(turn.now()).isPositive()
+                && group.lastWriteAt()
+                        .filter(at -> at.plus(Takeovers.DETECTION_LAG).isBefore(turn.now()))
+                        .isPresent();
     }
 }

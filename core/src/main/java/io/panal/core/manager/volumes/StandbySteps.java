@@ -2,6 +2,7 @@ package io.panal.core.manager.volumes;
 
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
@@ -94,8 +95,9 @@ final class StandbySteps {
         } else if (awaitsStart(group, turn)) {
             askAgain(group, turn.now().plus(POLL_INTERVAL));
         } else if (!group.isRunning() && dueAt(group, turn.view()).isAfter(turn.now())) {
-            boolean isImpaired = group.standby().flatMap(Standby::outage).isPresent();
-            askAgain(group, isImpaired ? turn.now().plus(POLL_INTERVAL) : dueAt(group, turn.view()));
+            boolean mayLeave = group.standby().flatMap(Standby::outage).isPresent()
+                    || turn.view().nodes().require(group.owner()).spec().availability() == Node.Availability.DRAIN;
+            askAgain(group, mayLeave ? turn.now().plus(POLL_INTERVAL) : dueAt(group, turn.view()));
         } else if (!group.isRunning() || hasBudget(group, turn.view())) {
             asking.add(group.origin().name());
             askAgain(group, DisruptionBudget.retryAt(turn));

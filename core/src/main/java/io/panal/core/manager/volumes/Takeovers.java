@@ -33,7 +33,10 @@ public final class Takeovers {
     /// A snapshot freezes a disk for less time, and a burst of load passes sooner.
     private static final Duration IMPAIRMENT_GRACE = Duration.ofSeconds(30);
 
-    private static final Duration RESCUE_RETRY_DELAY = Duration.ofSeconds(10);
+    /// A new leader may find a node down this much later than its lease has ended.
+    static final Duration DETECTION_LAG = Duration.ofSeconds(12);
+
+    static final Duration HANDOVER_RETRY_DELAY = Duration.ofSeconds(10);
 
     /// Each attempt to leave an impaired node stops services that may partly work.
     private static final Duration EVACUATION_RETRY_DELAY = Duration.ofMinutes(10);
@@ -185,7 +188,9 @@ public final class Takeovers {
                 && !outage.followsBlackout()
                 && turn.view().tasksOn(group.owner()).stream()
                         .anyMatch(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED)
-                                && !task.status().timestamp().isBefore(outage.since()));
+                                && !task.status()
+                                        .timestamp()
+                                        .isBefore(outage.since().minus(DETECTION_LAG)));
         return (hasLasted || leaseHasExpired) && !isOwnerInPlannedStop(group, turn.view());
     }
 
@@ -194,7 +199,7 @@ public final class Takeovers {
         return switch (fault) {
             case DOWN, FILES_MISSING -> false;
             case DISK_FAILED, DISK_STALLED ->
-                canHandOver(group, view) && !hasFailedWithin(RESCUE_RETRY_DELAY, group, turn);
+                canHandOver(group, view) && !hasFailedWithin(HANDOVER_RETRY_DELAY, group, turn);
             case IMPAIRED ->
                 canHandOver(group, view)
                         && isAwaited(group, view)
@@ -204,9 +209,14 @@ public final class Takeovers {
                         && group.volumes().stream()
                                 .allMatch(volume ->
                                         Transfers.obstacle(volume, view).isEmpty())
-                        && !hasFailedWithin(EVACUATION_RETRY_DELAY, group, turn)
+                        && !hasFailedWithin(
+                                isServed(group, view) ? EVACUATION_RETRY_DELAY : HANDOVER_RETRY_DELAY, group, turn)
                         && new VolumeDisruptions(turn).take(group.volumes());
         };
+    }
+
+    private static boolean isServed(StandbyGroup group, View view) {
+        return group.desiredTasks(view).anyMatch(task -> task.status().isReady());
     }
 
     private static boolean hasFailedWithin(Duration period, StandbyGroup group, Turn turn) {
@@ -230,7 +240,7 @@ public final class Takeovers {
     /// Returns whether a task needs the volumes. Otherwise nobody gains by a failover.
     static boolean isAwaited(StandbyGroup group, View view) {
         // A rejected task stays desired until its backoff is over.
-return group.desiredTasks(view).anyMatch(task -> task.status().state() != TaskState.COMPLETE);
+        return group.desiredTasks(view).anyMatch(task -> task.status().state() != TaskState.COMPLETE);
     }
 
     /// Why a user may not let a volume's standby take over now; empty if they may.

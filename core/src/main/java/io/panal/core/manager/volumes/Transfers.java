@@ -93,17 +93,21 @@ public final class Transfers {
             return;
         }
         Optional<Volume.Outcome> failed = volume.transfers().last().filter(last -> !last.isGood());
+        boolean retriesSoon =
+                canHandOver && failed.filter(Volume.Outcome::isFailed).isPresent();
+        Duration delay = retriesSoon ? Takeovers.HANDOVER_RETRY_DELAY : RETRY_DELAY;
         if (failed.filter(last -> !last.result().isEmpty()
-                        && turn.dated(last.at()).plus(RETRY_DELAY).isAfter(turn.now()))
+                        && turn.dated(last.at()).plus(delay).isAfter(turn.now()))
                 .isPresent()) {
             return;
         }
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
         String avoided = failed.map(Volume.Outcome::result).orElse("");
         Optional<Node> ofStandby = standby.flatMap(StandbyGroup::standby)
-                .flatMap(known -> view.nodes().find(known.node()))
-                .filter(node ->
-                        canHandOver && !hasFailedDisk && !node.id().value().equals(avoided));
+                .filter(known -> canHandOver
+                        && !hasFailedDisk
+                        && (known.failure().isEmpty() || !known.node().value().equals(avoided)))
+                .flatMap(known -> view.nodes().find(known.node()));
         Optional<Node> target = ofStandby
                 .or(() -> Destinations.forGroup(group, avoided, view))
                 .filter(node -> !volume.isOwnedBy(node.id()));

@@ -28,6 +28,8 @@ public final class VolumeHolds {
 
     private static final Duration WHOLE_FILE_WAIT = Duration.ofSeconds(30);
 
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
     private VolumeHolds() {}
 
     /// @param askAgain gets the time at which a service's tasks stop waiting
@@ -51,6 +53,9 @@ public final class VolumeHolds {
                 held.add(task.id());
                 rival.filter(reason -> !task.status().err().equals(reason) && turn.takes(task))
                         .ifPresent(reason -> turn.put(task.waitingBecause(Reason.VOLUME_IN_USE, reason, turn.now())));
+            } else if (hasSilentOwner(task, turn)) {
+                held.add(task.id());
+                askAgain.accept(task.serviceId(), turn.now().plus(POLL_INTERVAL));
             } else if (ends.computeIfAbsent(
                                     task.serviceId(),
                                     id -> endOfFile(view.services().require(id), view, turn.now()))
@@ -66,6 +71,15 @@ public final class VolumeHolds {
             }
         });
         return held;
+    }
+
+    /// Returns whether a volume with a standby is on a node that counts as ready, but has no session. A task there
+    /// would count as a writer, and so add to the delay and to the stated loss of a failover.
+    private static boolean hasSilentOwner(Task task, Turn turn) {
+        return VolumeClaims.of(task, turn.view()).stream()
+                .filter(volume -> volume.standby().isPresent())
+                .flatMap(volume -> volume.owner().flatMap(turn.view().nodes()::find).stream())
+                .anyMatch(owner -> !owner.isDown() && !turn.hears(owner.id()));
     }
 
     /// A new volume gets its node when all services of the file are known, because a later one may need it beside
