@@ -83,7 +83,12 @@ class FailoverTableTest {
             }
             case "cannot start the service" -> {
                 swarm.images().say("db", new ImageBehaviour.Fate.Refused("its layers are damaged"));
-                swarm.world().after(Duration.ofSeconds(60), () -> standby.removePath(DatabaseScenario.BIND_SOURCE));
+                swarm.world()
+                        .after(
+                                Duration.ofSeconds(60),
+                                () -> swarm.machines().stream()
+                                        .filter(machine -> !machine.equals(owner))
+                                        .forEach(machine -> machine.removePath(DatabaseScenario.BIND_SOURCE)));
                 swarm.world().after(Duration.ofSeconds(70), () -> swarm.images().forget("db"));
             }
             default -> throw new AssertionError("no such fault of the standby: " + fault);

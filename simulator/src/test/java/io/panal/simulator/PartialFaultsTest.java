@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 /// One or two partial faults hit a database's owner, its standby or the leader, under [FailoverInvariants].
 class PartialFaultsTest {
     /// These seeds have each found a fault.
-    private static final String REGRESSIONS = "570,1830,1924,2536,2918";
+    private static final String REGRESSIONS = "570,1341,1830,1924,2536,2918";
 
     /// `-Dpanal.seeds=FROM-TO,SEED,...` runs other seeds.
     @Test

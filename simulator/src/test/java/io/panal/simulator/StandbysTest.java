@@ -313,10 +313,12 @@ class StandbysTest {
         deploy(MANUAL, "log");
         SimulatedMachine owner = user.ownerOf("rows");
         String second = name(standby());
-        swarm.changeDisk(owner, DiskState.FULL);
+        swarm.images().say("db", new ImageBehaviour.Fate.Refused("read-only file system"));
+        swarm.kill(user.live("db").getFirst());
         pass(200);
-        assertThat(user.live("db")).allMatch(task -> task.pace().crashes() > 9);
+        assertThat(swarm.view().tasks().all()).anyMatch(task -> task.pace().crashes() > 9);
         swarm.changeDisk(owner, disk);
+        swarm.images().forget("db");
         pass(65);
         assertThat(problems()).contains("whose disk takes no writes", "panal volume takeover rows");
         assertThat(panal(0, "volume ls")).contains("Unwritable");

@@ -1,13 +1,10 @@
 package io.panal.core.volume;
 
-import io.panal.core.manager.scheduler.Destinations;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
@@ -122,10 +119,10 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
 
     /// Returns whether the owner cannot serve the data.
     public boolean isLost(View view) {
-        return findFault(view).filter(fault -> fault != Standby.Fault.IMPAIRED).isPresent();
+        return findFault(view).isPresent();
     }
 
-    /// Returns the worst fault of the owner; empty if it serves the volumes.
+    /// Returns why the owner cannot serve the data; empty if it can, even if it is impaired.
     public Optional<Standby.Fault> findFault(View view) {
         if (isOwnerAway(view)) {
             return Optional.of(Standby.Fault.DOWN);
@@ -140,27 +137,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         if (volumes.stream().anyMatch(volume -> volume.condition().state() == Volume.State.MISSING)) {
             return Optional.of(Standby.Fault.FILES_MISSING);
         }
-        return isImpaired(view) ? Optional.of(Standby.Fault.IMPAIRED) : Optional.empty();
-    }
-
-    /// A full disk and a cut overlay harm tasks that run. The node's other conditions only keep tasks from starting.
-    private boolean isImpaired(View view) {
-        Node node = view.nodes().require(owner());
-        boolean harmsRunningTasks = node.conditions().stream()
-                .filter(Condition::hindersTasks)
-                .anyMatch(condition ->
-                        condition.kind() == Condition.Kind.DISK || condition.kind() == Condition.Kind.PEERS);
-        return harmsRunningTasks
-                || (desiredTasks(view).anyMatch(StandbyGroup::awaitsStart)
-                        && (node.isImpaired()
-                                || Destinations.hostObstacle(group, node, view).isPresent()));
-    }
-
-    private static boolean awaitsStart(Task task) {
-        TaskState state = task.status().state();
-        return state != TaskState.RUNNING
-                && state != TaskState.COMPLETE
-                && !task.status().hasProcess();
+        return Optional.empty();
     }
 
     /// Returns the tasks that should run with the volumes, whether or not they have a node.

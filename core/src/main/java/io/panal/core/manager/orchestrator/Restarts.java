@@ -210,7 +210,7 @@ final class Restarts {
         if (wasStable || !lost.origin().revision().equals(service.revision())) {
             return 0;
         }
-        return lost.pace().crashes() + (hasFailed(lost) ? 1 : 0);
+        return lost.pace().crashes() + (hasFailed(lost) && !awaitsStandby(lost) ? 1 : 0);
     }
 
     /// People repeat a command by a restart delay, and rely on its period.
@@ -239,8 +239,8 @@ final class Restarts {
                 && task.status().state() != TaskState.SHUTDOWN;
     }
 
-    /// Returns whether a task has failed on a disk that takes no writes, and has a standby. That uses up no
-    /// attempt, or the slot could be empty by the time of the failover.
+    /// Returns whether a task has failed on a disk that takes no writes, and has a standby. That neither uses up
+    /// an attempt nor lengthens the backoff, because the service is not at fault.
     private boolean awaitsStandby(Task lost) {
         boolean hasFaultyDataRoot = lost.nodeId()
                 .flatMap(view.nodes()::find)

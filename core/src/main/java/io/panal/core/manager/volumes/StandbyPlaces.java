@@ -3,9 +3,12 @@ package io.panal.core.manager.volumes;
 import io.panal.core.fence.Fences;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.StandbyGroup;
@@ -99,6 +102,7 @@ final class StandbyPlaces {
     private static Optional<Standby.Outage> outage(StandbyGroup group, Turn turn) {
         View view = turn.view();
         return group.findFault(view)
+                .or(() -> isImpaired(group, view) ? Optional.of(Standby.Fault.IMPAIRED) : Optional.empty())
                 .map(fault -> new Standby.Outage(
                         turn.now(), Takeovers.isOwnerInPlannedStop(group, view), fault, followsBlackout(group, turn)));
     }
@@ -110,5 +114,26 @@ final class StandbyPlaces {
                 && group.lastWriteAt()
                         .filter(at -> at.plus(Takeovers.DETECTION_LAG).isBefore(turn.now()))
                         .isPresent();
+    }
+
+    /// Returns whether the tasks cannot work on an owner whose data is intact. A full disk and a cut overlay harm
+    /// tasks that run; the node's other faults count only while they keep a task from starting.
+    private static boolean isImpaired(StandbyGroup group, View view) {
+        Node owner = view.nodes().require(group.owner());
+        boolean harmsRunningTasks = owner.conditions().stream()
+                .filter(Condition::hindersTasks)
+                .anyMatch(condition ->
+                        condition.kind() == Condition.Kind.DISK || condition.kind() == Condition.Kind.PEERS);
+        boolean blocksStart = group.desiredTasks(view).anyMatch(StandbyPlaces::awaitsStart)
+                && (owner.isImpaired()
+                        || Destinations.hostObstacle(group.group(), owner, view).isPresent());
+        return harmsRunningTasks || blocksStart;
+    }
+
+    private static boolean awaitsStart(Task task) {
+        TaskState state = task.status().state();
+        return state != TaskState.RUNNING
+                && state != TaskState.COMPLETE
+                && !task.status().hasProcess();
     }
 }
