@@ -38,9 +38,10 @@ final class HostChecks {
         String place = host.has(data) ? data : "/";
         List<Finding> findings = new ArrayList<>();
         String clean = "run docker system prune, or use a larger disk for " + data;
-        String options =
-                host.run("findmnt", "-n", "-o", "FS-OPTIONS", "-T", place).out().strip();
-        if (host.has(data) && options.matches("(.*,)?(ro|emergency_ro|shutdown)(,.*)?")) {
+        // The mount table lists a failed ext4 as writable, but an fsync shows it.
+        String error = host.run("sh", "-c", "LC_ALL=C timeout 2 sync \"$0\" 2>&1", data)
+                .out();
+        if (error.contains("Read-only file system") || error.contains("Input/output error")) {
             findings.add(new Finding(
                     "the disk of %s takes no writes, so the daemon cannot start".formatted(data),
                     "dmesg says why; repair the file system"));

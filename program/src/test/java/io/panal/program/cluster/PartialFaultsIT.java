@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -114,6 +116,7 @@ class PartialFaultsIT {
     @ValueSource(strings = {"manager", "worker"})
     @Order(3)
     void theLastRowsAreSavedFromADiskThatGoesReadOnly(String role) {
+        assumeAbortedDisksAreReadable();
         if (role.equals("worker")) {
             panal("node", "demote", owner);
             Eventually.is("its role", "Ready", () -> swarm.status(standby, owner));
@@ -150,6 +153,7 @@ class PartialFaultsIT {
     @Test
     @Order(5)
     void aVolumeWithoutAStandbyMovesOffAReadOnlyDisk() {
+        assumeAbortedDisksAreReadable();
         panal("service", "update", "-d", "--mount-add", "source=shop_db,target=/var/lib/postgresql/data", VOLUME);
         Eventually.asserted(
                 () -> assertThat(panal("service", "inspect", VOLUME)).contains("update completed"));
@@ -160,6 +164,24 @@ class PartialFaultsIT {
         panal("volume", "move", VOLUME, standby);
 
         assertHandedOver();
+    }
+
+    private void assumeAbortedDisksAreReadable() {
+        String script = """
+                cd "$0"; mkdir -p trial; truncate -s 8M trial.img; mkfs.ext4 -qF trial.img; mount -o loop trial.img trial
+                echo readable > trial/file; sync -f trial; mount -o remount,abort trial; cat trial/file || :
+                """;
+        String result = Commands.run(
+                        Map.of(),
+                        List.of(
+                                "unshare",
+                                "-m",
+                                "sh",
+                                "-ec",
+                                "PATH=$PATH:/usr/sbin; " + script,
+                                place.storage().toString()))
+                .must();
+        Assumptions.assumeTrue(result.equals("readable"), "this kernel reads nothing from an aborted ext4, as 6.12");
     }
 
     private void assertHandedOver() {

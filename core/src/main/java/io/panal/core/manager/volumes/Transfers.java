@@ -89,7 +89,9 @@ public final class Transfers {
         boolean isAutomatic = standby.filter(StandbyGroup::isAutomatic).isPresent();
         boolean canHandOver =
                 standby.filter(group -> Takeovers.canHandOver(group, view)).isPresent();
-        if (hasFailedDisk && isAutomatic ? canHandOver : !(isDrained && movesAtDrain(volume, view))) {
+        boolean mustLeaveDisk = hasFailedDisk && isAutomatic;
+        boolean isRescuedByStandby = mustLeaveDisk && canHandOver;
+        if (isRescuedByStandby || !(mustLeaveDisk || (isDrained && movesAtDrain(volume, view)))) {
             return;
         }
         Optional<Volume.Outcome> failed = volume.transfers().last().filter(last -> !last.isGood());
