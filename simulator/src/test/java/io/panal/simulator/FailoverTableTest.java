@@ -101,6 +101,10 @@ class FailoverTableTest {
             case "healthy" -> {}
             case "daemon stopped in order for 30 s" -> interrupt(scenario::stopDaemonInOrder, 30);
             case "daemon stopped in order for 3 minutes" -> interrupt(scenario::stopDaemonInOrder, 180);
+            case "daemon stopped in order, drained, back in 1 minute" -> {
+                interrupt(scenario::stopDaemonInOrder, 60);
+                scenario.set(owner, Node.Availability.DRAIN);
+            }
             case "daemon stopped in order for good" -> scenario.stopDaemonInOrder(owner);
             case "daemon killed, back in 10 s" -> interrupt(swarm::stopDaemon, 9);
             case "daemon killed for good" -> swarm.stopDaemon(owner);

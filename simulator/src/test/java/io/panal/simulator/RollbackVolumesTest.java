@@ -8,6 +8,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -106,5 +107,18 @@ class RollbackVolumesTest {
         deploy("new", PROTECTED, 15);
 
         assertThat(failUpdate()).contains("update rolled back", "ends the standby", "ends the scheduled backups");
+    }
+
+    @Test
+    void aRemovedVolumeThatIsBroughtBackBelongsToItsStack() {
+        deploy("old", "", 90);
+        deploy("new", "", 90);
+        client.expect(0, "volume rm shop_old");
+
+        var adoption =
+                new VolumeRequest.Adopt("adoption", user.ownerOf("shop_new").id(), Map.of("shop_old", "a-copy"));
+        user.ask(new Command.ChangeVolume("shop_old", adoption));
+
+        assertThat(user.volume("shop_old").labels()).containsEntry("com.docker.stack.namespace", "shop");
     }
 }

@@ -8,6 +8,7 @@ import io.panal.core.model.Standby;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +137,9 @@ class StandbysTest {
         SimulatedMachine owner = user.ownerOf("rows");
         swarm.crash(owner);
         swarm.await(swarm.managers().getFirst(), new Command.PartNode(owner.id()));
+        Instant deadline = swarm.world().now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(210);
+        assertThat(problems()).contains("unless the node serves it again by " + deadline);
+        assertThat(panal(1, "volume takeover rows")).contains("was stopped in order");
         pass(seconds);
         swarm.restart(owner);
         pass(30);

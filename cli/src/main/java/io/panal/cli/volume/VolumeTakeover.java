@@ -70,7 +70,7 @@ final class VolumeTakeover {
         JsonObject standby = volume.tree("Standby");
         String owner = volume.text("Hostname");
         Instant copiedAt = Instant.parse(standby.text("CopiedAt"));
-        String span = standby.has("LostAt")
+        String span = standby.has("LostAt") && !standby.isTrue("HasExtendedLease")
                 ? ": %s until it was found down".formatted(age(standby, Instant.parse(standby.text("LostAt"))))
                 : "";
         String loss = "What %s has written since then will be lost%s.".formatted(owner, span);
@@ -87,6 +87,8 @@ final class VolumeTakeover {
             loss +=
                     "\nOnly the daemon of %s was stopped: start it, and nothing is lost. Otherwise the services wait up to 4 minutes for its lease."
                             .formatted(owner);
+        } else if (standby.isTrue("IsStopPlanned")) {
+            loss += "\n%s was stopped in order: if you wait for it, nothing is lost.".formatted(owner);
         }
         String lines = """
                 The standby on %s has %s as of %s (%s ago).

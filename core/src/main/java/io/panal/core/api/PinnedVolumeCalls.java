@@ -156,6 +156,7 @@ final class PinnedVolumeCalls {
             group.lastWriteAt()
                     .ifPresent(at -> node.put("LossSeconds", group.loss(at).toSeconds()));
         }
+        node.put("IsStopPlanned", Takeovers.isOwnerInPlannedStop(group, view));
         node.put("HasExtendedLease", group.writers(view).stream().anyMatch(Task::hasExtendedLease));
         group.standby()
                 .flatMap(Standby::outage)

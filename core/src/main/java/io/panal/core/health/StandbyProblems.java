@@ -115,12 +115,12 @@ final class StandbyProblems {
                 .find(group.owner())
                 .flatMap(owner -> owner.status().stopAnnouncedAt());
         return announcedAt
-                .map(at -> at.plus(Fences.PLANNED_STOP_GRACE))
+                .map(at -> shown(at, seen).plus(Fences.PLANNED_STOP_GRACE))
                 .or(() -> group.standby()
                         .flatMap(Standby::outage)
                         .filter(outage -> outage.fault() != Standby.Fault.DOWN || outage.followsBlackout())
-                        .map(outage -> outage.since().plus(Takeovers.graceOf(outage))))
-                .map(end -> "unless the node serves it again by " + shown(end, seen))
+                        .map(outage -> shown(outage.since(), seen).plus(Takeovers.graceOf(outage))))
+                .map(end -> "unless the node serves it again by " + end)
                 .orElse("once the node's lease has ended");
     }
 

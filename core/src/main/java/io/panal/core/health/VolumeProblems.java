@@ -67,7 +67,7 @@ final class VolumeProblems {
                             ? "is on %s, whose daemon is stopped: its tasks run on for three minutes, and no standby gets their writes"
                             : "is on %s, which is down",
                     StandbyProblems.cureOfLoss(volume, seen)
-                            .map("start the node; or %s"::formatted)
+                            .map("start the node or its daemon; or %s"::formatted)
                             .or(() -> BackupDependency.obstacleToRestore(volume, seen.view())
                                     .map("start the node: %s"::formatted))
                             .orElse(

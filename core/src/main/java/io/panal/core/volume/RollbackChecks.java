@@ -31,7 +31,7 @@ public final class RollbackChecks {
                         .filter(name -> isGone(name, view, unclaimed))
                         .findFirst()
                         .map(name ->
-                                "volume %1$s was removed or has never had data, so service %2$s would start empty: first run `panal volume restore --from SECRET %1$s` if it has a backup, or deploy the earlier settings to start empty"
+                                "volume %1$s was removed or has never had data, so service %2$s would start empty: first run `panal volume restore --from SECRET %1$s` if it has a backup, or adopt one of `panal volume copies %1$s`; or deploy the earlier settings to start empty"
                                         .formatted(name, target.spec().name())));
     }
 

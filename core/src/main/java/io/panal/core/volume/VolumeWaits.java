@@ -23,6 +23,13 @@ public final class VolumeWaits {
         if (owner.isEmpty()) {
             return Optional.of(lost(volume, view, "is on %s, which was removed from the swarm:"));
         }
+        if (owner.get().isDown()
+                && owner.get().isInPlannedStop()
+                && volume.standby().isPresent()) {
+            return Optional.of(
+                    "volume %s is on %s, which is down after a planned stop: wait for the node, which has all writes"
+                            .formatted(volume.name(), volume.home().hostname()));
+        }
         if (owner.get().status().state() != Node.State.READY) {
             return Optional.of(lost(volume, view, "is on %s, which is down: wait for the node, or"));
         }

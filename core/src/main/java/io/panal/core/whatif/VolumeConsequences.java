@@ -143,10 +143,13 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                     .withCure("afterwards, %s; with the label `%s=auto` the leader does that"
                             .formatted(command, Label.VOLUME_TAKEOVER));
         }
-        String reason = Takeovers.obstacleToAuto(
-                        group, scenario.after(), scenario.now().plus(Fences.LEASE))
-                .orElse("no task waits for it");
-        return waiting(effect + "and does not take over by itself: " + reason)
+        Optional<String> reason =
+                Takeovers.obstacleToAuto(group, scenario.after(), scenario.now().plus(Fences.LEASE));
+        if (reason.isEmpty()) {
+            return waiting(effect + "and takes over by itself once a task needs it")
+                    .withDataAge(age);
+        }
+        return waiting(effect + "and does not take over by itself: " + reason.get())
                 .withDataAge(age)
                 .withCure("afterwards, " + command);
     }

@@ -1,6 +1,7 @@
 package io.panal.node.swarm;
 
 import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.log.DiskRoom;
 import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Responses;
 import io.panal.core.member.Next.Wait;
@@ -101,7 +102,11 @@ final class MembershipInfo {
                                                 + certificate.getNotBefore().toInstant(),
                                 rejoin);
             case IDENTITY -> "this host has a new address, and asks the leader whether it is a copy of another";
-            case ROOM -> "the disk of %s is full: the manager continues when 64 MiB are free".formatted(files.log());
+            case ROOM ->
+                new DiskRoom(files.log()).shortageAfterOne().isPresent()
+                        ? "the disk of %s is full: the manager continues when 64 MiB are free".formatted(files.log())
+                        : "the disk of %s takes no writes: the manager continues when it is repaired"
+                                .formatted(files.log());
             case QUORUM -> node.manager().flatMap(ManagerRole::halted).orElse("");
             case ADDRESS ->
                 "this host no longer has the address %s, at which the swarm expects it. Give it back, or add --advertise-addr <new> and %s"

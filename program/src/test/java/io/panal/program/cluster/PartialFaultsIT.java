@@ -128,6 +128,7 @@ class PartialFaultsIT {
         assertHandedOver();
         assertThat(inspect("LastTakeover.LossSeconds")).isEqualTo("0");
         assertDoctorSays("node %s: the disk of /var/lib/panal".formatted(owner));
+        assertThat(place.inside(standby, "panal doctor").said()).doesNotContain("is full");
         place.machine("kill", owner).must();
         place.machine("start", owner).must();
         panal("node", "promote", owner);

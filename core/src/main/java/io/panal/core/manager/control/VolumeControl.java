@@ -1,14 +1,18 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.access.Stacks;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.manager.volumes.Takeovers;
 import io.panal.core.manager.volumes.Transfers;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Revision;
 import io.panal.core.model.Secret;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
@@ -59,7 +63,27 @@ final class VolumeControl {
     private static Volume named(String name, Turn turn) {
         return turn.view()
                 .volumeNamed(name)
-                .orElseGet(() -> Volume.named(turn.newId(), name, VolumeClaims.labels(name, turn.view())));
+                .orElseGet(() -> Volume.named(turn.newId(), name, findLabels(name, turn.view())));
+    }
+
+    /// Returns the labels of a volume that is restored. One that only a stack's earlier spec mounts returns to that
+    /// stack, because a deployer's task would be rejected on it after a rollback otherwise.
+    private static Map<String, String> findLabels(String name, View view) {
+        if (!view.mounts().usersOf(name).isEmpty()) {
+            return VolumeClaims.labels(name, view);
+        }
+        List<String> stacks = Stream.concat(
+                        view.services().all().stream()
+                                .flatMap(service -> service.previousSpec().stream())
+                                .map(ServiceSpec::taskTemplate),
+                        view.revisions().all().stream().map(Revision::spec))
+                .flatMap(spec -> spec.mounts().stream())
+                .filter(mount -> mount.source().equals(name))
+                .map(mount -> Stacks.of(mount.volumeLabels()))
+                .distinct()
+                .toList();
+        boolean isOfOneStack = stacks.size() == 1 && name.startsWith(stacks.getFirst() + "_");
+        return isOfOneStack ? Map.of(Deployment.STACK, stacks.getFirst()) : Map.of();
     }
 
     /// Whether an earlier attempt of the same command has begun this work.

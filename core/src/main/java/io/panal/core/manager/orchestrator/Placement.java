@@ -32,7 +32,8 @@ final class Placement {
             return false;
         }
         Optional<Node> node = view.nodes().find(at.get());
-        if (task.hasExtendedLease() && node.filter(Node::isDown).isPresent()) {
+        if (task.hasExtendedLease()
+                && node.filter(host -> host.isDown() || host.isInPlannedStop()).isPresent()) {
             // Only the daemon is stopped, and the task keeps serving.
             return mustFollow(task);
         }

@@ -106,7 +106,7 @@ public final class Takeovers {
                         Durations.format(group.acceptedLoss().toNanos())));
     }
 
-    static boolean isOwnerInPlannedStop(StandbyGroup group, View view) {
+    public static boolean isOwnerInPlannedStop(StandbyGroup group, View view) {
         return view.nodes().find(group.owner()).filter(Node::isInPlannedStop).isPresent();
     }
 

@@ -9,6 +9,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
+import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
@@ -77,7 +78,8 @@ public final class Transfers {
         boolean isDrained = volume.owner()
                 .flatMap(view.nodes()::find)
                 .filter(node -> node.spec().availability() == Node.Availability.DRAIN
-                        && node.status().state() == Node.State.READY)
+                        && node.status().state() == Node.State.READY
+                        && !node.isInPlannedStop())
                 .isPresent();
         boolean hasFailedDisk = VolumeWaits.findDiskFault(volume, view).equals(Optional.of(Volume.DiskFault.FAILED));
         if (!(isDrained || hasFailedDisk)
@@ -98,9 +100,12 @@ public final class Transfers {
         boolean retriesSoon =
                 canHandOver && failed.filter(Volume.Outcome::isFailed).isPresent();
         Duration delay = retriesSoon ? Takeovers.HANDOVER_RETRY_DELAY : RETRY_DELAY;
-        if (failed.filter(last -> !last.result().isEmpty()
-                        && turn.dated(last.at()).plus(delay).isAfter(turn.now()))
-                .isPresent()) {
+        // A task that has outlasted its daemon's stop would be stopped for the length of the delay.
+        boolean hasJustReturned = VolumeClaims.mounting(volume, view).stream().anyMatch(Task::hasExtendedLease);
+        if (!hasJustReturned
+                && failed.filter(last -> !last.result().isEmpty()
+                                && turn.dated(last.at()).plus(delay).isAfter(turn.now()))
+                        .isPresent()) {
             return;
         }
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
