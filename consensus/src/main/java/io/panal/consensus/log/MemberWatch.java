@@ -32,6 +32,7 @@ final class MemberWatch implements MemberEvents {
     private final DiskRoom room;
     private final LogExtent extent;
     private final LastAppend lastAppend = new LastAppend();
+    private final FlushWatch flushes;
     private final Thread watch;
     private volatile boolean ended;
     private long checks;
@@ -55,15 +56,18 @@ final class MemberWatch implements MemberEvents {
         this.listener = listener;
         this.room = new DiskRoom(settings.directory());
         extent = new LogExtent(settings.extent());
+        flushes = new FlushWatch(consensus);
         watch = LastingThreads.platform("consensus-watch").unstarted(this::check);
     }
 
     void begin() throws IOException {
         room.reserveSpace();
         watch.start();
+        flushes.begin();
     }
 
     void end() {
+        flushes.end();
         if (!ended) {
             consensus
                     .division()

@@ -1,0 +1,70 @@
+package io.panal.consensus.log;
+
+import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.time.Stopwatch;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.server.RaftServer;
+
+/// Makes a leader step down when its disk has stopped completing writes.
+///
+/// Ratis commits nothing that the leader has not flushed, but keeps sending heartbeats, so no follower would start
+/// an election. This has its own thread, because that of [MemberWatch] writes to the same disk.
+final class FlushWatch {
+    private static final System.Logger LOG = System.getLogger(FlushWatch.class.getName());
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+    /// This leaves the next leader enough of a fenced task's lease to renew it.
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(8);
+
+    private final Consensus consensus;
+    private final Thread thread =
+            LastingThreads.platform("flush-watch").unstarted(() -> Interrupts.runOrReturn(this::run));
+    private volatile boolean hasEnded;
+
+    FlushWatch(Consensus consensus) {
+        this.consensus = consensus;
+    }
+
+    void begin() {
+        thread.start();
+    }
+
+    void end() {
+        hasEnded = true;
+        LockSupport.unpark(thread);
+    }
+
+    private void run() throws InterruptedException {
+        Optional<Long> awaited = Optional.empty();
+        Stopwatch waiting = Stopwatch.started();
+        while (!hasEnded) {
+            Optional<Long> unflushed = findFirstUnflushed();
+            if (unflushed.isEmpty() || !unflushed.equals(awaited)) {
+                awaited = unflushed;
+                waiting = Stopwatch.started();
+            } else if (waiting.hasReached(STALL_TIMEOUT) && consensus.members().size() > 2) {
+                LOG.log(System.Logger.Level.WARNING, "stepping down, because the log's disk completes no write");
+                ChangeResult _ = consensus.stepDown();
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    /// Returns the index of the oldest entry that is not on the disk; empty if this member does not lead.
+    private Optional<Long> findFirstUnflushed() {
+        try {
+            return consensus
+                    .division()
+                    .filter(division -> division.getInfo().isLeader())
+                    .map(RaftServer.Division::getRaftLog)
+                    .filter(log -> log.getFlushIndex() + 1 < log.getNextIndex())
+                    .map(log -> log.getFlushIndex() + 1);
+        } catch (IllegalArgumentException | IllegalStateException closed) {
+            // Ratis throws these while it closes its log.
+            return Optional.empty();
+        }
+    }
+}
