@@ -7,6 +7,7 @@
           Its unflushed writes are lost
   drain   the database's node is drained
   disk    its disk goes read-only
+  dead    its disk refuses reads too
   stop    its daemon is stopped in order for each time of --stops
   reboot  its server is shut down in order, and started again
 
@@ -26,7 +27,7 @@ arguments.add_argument("--megabytes", type=int, default=1000)
 arguments.add_argument("--interval", type=int, default=60)
 arguments.add_argument("--rounds", type=int, default=2, help="the intervals of each measurement of speed")
 arguments.add_argument("--clients", type=int, default=2)
-arguments.add_argument("--only", default="speed,power,drain,disk,stop,reboot")
+arguments.add_argument("--only", default="speed,power,drain,disk,dead,stop,reboot")
 arguments.add_argument("--stops", default="10,30,180", help="seconds")
 arguments.add_argument("--flush", default="", help="the volume's flush command")
 arguments.add_argument("--cidr", default="192.168.244.1/24")
@@ -187,8 +188,13 @@ def drain(node):
     return lambda: panal("node", "update", "--availability", "active", node)
 
 
-def fail_disk(node):
-    machine("ssh", node, "mount -o remount,abort /var/lib/panal")
+def kill_disk(node):
+    # FS_IOC_SHUTDOWN, without a flush of the journal.
+    return fail_disk(node, """perl -e 'open D, "/var/lib/panal"; ioctl D, 0x8004587D, $flags = pack "L", 2 or die $!'""")
+
+
+def fail_disk(node, command="mount -o remount,abort /var/lib/panal"):
+    machine("ssh", node, "grep -q '^/dev/loop[0-9]* /var/lib/panal ' /proc/mounts && " + command)
     await_handover(node)
     return lambda: (machine("kill", node), machine("start", node))
 
@@ -243,7 +249,7 @@ def suffer(name, fault, goal, writer):
         sys.exit("two PostgreSQL servers have run at once")
     recovery = "it ran on" if restarted == started else f"{time.time() - time.monotonic() + resumed - float(restarted):.1f} of them in PostgreSQL's start"
     print(f"| {name}: seconds without a commit | {gap:.1f}; {recovery} | {goal} |")
-    wanted = f"at most {options.interval} s and a round" if fault is cut_power else "0"
+    wanted = f"at most {options.interval} s and a round" if fault in (cut_power, kill_disk) else "0"
     print(f"| {name}: rows lost | {len(missing)}, of {max(missing, default=0) - min(missing, default=0):.0f} s | {wanted} |", flush=True)
     if len(ask(SUMS).split()) != 1:
         sys.exit("pgbench's sums differ")
@@ -287,6 +293,7 @@ def measure():
         "power": [("power cut", cut_power, "at most 40")] * 2,
         "drain": [("drain", drain, "at most 10")],
         "disk": [("read-only disk", fail_disk, "at most 45")],
+        "dead": [("unreadable disk", kill_disk, "at most 45")],
         "stop": [(f"daemon stopped for {stop} s", lambda node, stop=stop: stop_daemon(node, int(stop)), "") for stop in options.stops.split(",")],
         "reboot": [("reboot of 45 s", reboot, "")],
     }

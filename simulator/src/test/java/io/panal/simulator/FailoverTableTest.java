@@ -72,6 +72,8 @@ class FailoverTableTest {
             case "down" -> swarm.crash(standby);
             case "drained" -> scenario.set(standby, Node.Availability.DRAIN);
             case "disk read-only" -> swarm.changeDisk(standby, DiskState.READ_ONLY);
+            case "disk fails during the handover" ->
+                swarm.world().after(Duration.ofMillis(7_200), () -> swarm.changeDisk(standby, DiskState.UNREADABLE));
             case "lacks a bind source" -> standby.removePath(DatabaseScenario.BIND_SOURCE);
             case "daemon stopped in order for 1 minute" -> {
                 scenario.stopDaemonInOrder(standby);

@@ -161,9 +161,28 @@ public final class TaskFences implements AutoCloseable {
             Duration now = watcher.now();
             if (requestAt.compareTo(now) <= 0) {
                 requestAt = now.plus(Fences.RENEWAL_INTERVAL);
-                leases.request(now, this::isGuarded).ifPresent(leader);
+                Set<Id<Task>> vanished = findVanishedTasks();
+                leases.request(now, task -> isGuarded(task) && !vanished.contains(task))
+                        .ifPresent(leader);
             }
         });
+    }
+
+    /// Returns the fenced tasks whose process is gone, although containerd has not said so. Their leases are not
+    /// renewed, so the leader learns of their end even if containerd hangs.
+    private Set<Id<Task>> findVanishedTasks() {
+        Set<Id<Task>> vanished = new TreeSet<>();
+        for (Container container : containers.get()) {
+            Optional<Id<Task>> task =
+                    container.plan().origin().task().map(Owner.OfTask::task).filter(guards::containsKey);
+            if (task.isPresent()
+                    && container.state() instanceof ContainerState.Running running
+                    && running.pid() > 0
+                    && Files.notExists(Path.of("/proc", Integer.toString(running.pid())))) {
+                vanished.add(task.get());
+            }
+        }
+        return vanished;
     }
 
     /// Returns whether the watcher ends a task no later than its lease, which gets shorter after a planned stop.

@@ -153,6 +153,36 @@ class PartialFaultsIT {
 
     @Test
     @Order(5)
+    void aLeaderWithAFrozenDiskStepsDownAndHandsItsVolumeOver() {
+        String leader = ThreeManagers.MACHINES.stream()
+                .filter(machine -> swarm.status(standby, machine).equals("ReadyLeader"))
+                .findFirst()
+                .orElseThrow();
+        if (!leader.equals(owner)) {
+            panal("volume", "move", VOLUME, leader);
+            awaitStandby();
+        }
+
+        on(owner, "fsfreeze --freeze /var/lib/panal");
+        try {
+            Eventually.is("the owner", standby, () -> inspect("Hostname"));
+            assertNoRowIsLost();
+        } finally {
+            on(owner, "fsfreeze --unfreeze /var/lib/panal");
+        }
+    }
+
+    @Test
+    @Order(6)
+    void aDatabaseThatDiesWhileContainerdHangsIsHandedOver() {
+        on(owner, "pkill -STOP -x containerd && pkill -QUIT -ox postgres");
+
+        assertHandedOver();
+        on(owner, "pkill -CONT -x containerd");
+    }
+
+    @Test
+    @Order(7)
     void aVolumeWithoutAStandbyMovesOffAReadOnlyDisk() {
         assumeAbortedDisksAreReadable();
         panal("service", "update", "-d", "--mount-add", "source=shop_db,target=/var/lib/postgresql/data", VOLUME);

@@ -29,6 +29,7 @@ final class Handovers {
     private static final Duration RETRY_PERIOD = Duration.ofSeconds(10);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration CATCH_UP_RETRY_DELAY = Duration.ofSeconds(6);
 
     /// Limits each phase of a rescue, because a faulty node may never end it. A fenced task ends sooner.
     private static final Duration RESCUE_TIMEOUT = Duration.ofSeconds(40);
@@ -90,6 +91,12 @@ final class Handovers {
     }
 
     private void advance() {
+        boolean isOwnerImpaired = turn.view().nodes().require(group.owner()).isImpaired();
+        if (!handover.isRescue() && isOwnerImpaired && new VolumeDisruptions(turn).take(group.volumes())) {
+            // Such a node may neither make a regular round nor stop a task.
+            begin(group, transfer.id(), Handover.Cause.IMPAIRMENT, turn);
+            return;
+        }
         switch (transfer.phase()) {
             case COPYING -> catchUp();
             case STOPPING -> awaitStop();
@@ -102,7 +109,11 @@ final class Handovers {
             fail("its node cannot serve it");
             return;
         }
-        if (group.isRunning() || !new VolumeDisruptions(turn).take(group.volumes())) {
+        // The tasks keep running meanwhile, and the standby's node gets the time to report its fault.
+        boolean awaitsRetry = handover.rounds() > 0
+                && freshCopy().isEmpty()
+                && standby.round().startedAt().plus(CATCH_UP_RETRY_DELAY).isAfter(turn.now());
+        if (group.isRunning() || awaitsRetry || !new VolumeDisruptions(turn).take(group.volumes())) {
             return;
         }
         boolean hasRoundsLeft = handover.rounds() < ROUNDS_MAX;
@@ -121,19 +132,18 @@ final class Handovers {
         View view = turn.view();
         if (group.writers(view).isEmpty()
                 && group.volumes().stream().allMatch(volume -> Transfers.isStopped(volume, view))) {
-            beginRound(transfer.in(Volume.Phase.FINISHING), nextPhase());
+            findLastingReadFailure()
+                    .ifPresentOrElse(this::fail, () -> beginRound(transfer.in(Volume.Phase.FINISHING), nextPhase()));
         } else if (handover.isRescue() && hasLasted(RESCUE_TIMEOUT)) {
             fail("its tasks do not stop");
         }
     }
 
     private void finish() {
-        Optional<String> unreadable = group.volumes().stream()
-                .flatMap(volume -> Transfers.unfinished(volume).stream())
-                .findFirst();
+        Optional<String> unreadable = findLastingReadFailure();
         if (freshCopy().isPresent()) {
             commit();
-        } else if (unreadable.isPresent() && hasLasted(RETRY_PERIOD)) {
+        } else if (unreadable.isPresent()) {
             fail(unreadable.get());
         } else if (handover.isRescue()
                 && hasLasted(RESCUE_TIMEOUT.plusSeconds(group.sizeBytes() / SLOWEST_BYTES_PER_SECOND))) {
@@ -144,6 +154,16 @@ final class Handovers {
                 && !standby.round().startedAt().plus(RETRY_DELAY).isAfter(turn.now())) {
             beginRound(transfer, handover);
         }
+    }
+
+    /// Returns why the owner cannot read a volume, once the present phase has waited long enough for that.
+    private Optional<String> findLastingReadFailure() {
+        if (!hasLasted(RETRY_PERIOD)) {
+            return Optional.empty();
+        }
+        return group.volumes().stream()
+                .flatMap(volume -> Transfers.unfinished(volume).stream())
+                .findFirst();
     }
 
     /// Returns the copy of the newest round, if the present phase has started that round.

@@ -18,6 +18,7 @@ import io.panal.core.volume.SystemPaths;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -97,15 +98,8 @@ public final class Transfers {
             return;
         }
         Optional<Volume.Outcome> failed = volume.transfers().last().filter(last -> !last.isGood());
-        boolean retriesSoon =
-                canHandOver && failed.filter(Volume.Outcome::isFailed).isPresent();
-        Duration delay = retriesSoon ? Takeovers.HANDOVER_RETRY_DELAY : RETRY_DELAY;
-        // A task that has outlasted its daemon's stop would be stopped for the length of the delay.
-        boolean hasJustReturned = VolumeClaims.mounting(volume, view).stream().anyMatch(Task::hasExtendedLease);
-        if (!hasJustReturned
-                && failed.filter(last -> !last.result().isEmpty()
-                                && turn.dated(last.at()).plus(delay).isAfter(turn.now()))
-                        .isPresent()) {
+        if (failed.filter(last -> retryAt(volume, last, turn).isAfter(turn.now()))
+                .isPresent()) {
             return;
         }
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
@@ -144,6 +138,23 @@ public final class Transfers {
         } else if (!failed.map(Volume.Outcome::error).equals(refusal)) {
             turn.put(volume.transferEnded(new Volume.Outcome(turn.newId().value(), turn.now(), refusal.get(), "")));
         }
+    }
+
+    /// Returns when an evacuation may follow one that has failed or was cancelled. Its tasks stop meanwhile.
+    private static Instant retryAt(Volume volume, Volume.Outcome last, Turn turn) {
+        View view = turn.view();
+        Instant end = turn.dated(last.at());
+        if (last.result().isEmpty()) {
+            return end;
+        }
+        if (volume.transfers().standbys().isEmpty() || !last.isFailed()) {
+            return end.plus(RETRY_DELAY);
+        }
+        boolean hasJustReturned = VolumeClaims.mounting(volume, view).stream().anyMatch(Task::hasExtendedLease);
+        boolean targetIsUnfit = view.nodes().find(new Id<>(last.result())).stream()
+                .allMatch(target -> Destinations.obstacle(VolumeClaims.group(volume.name(), view), target, view)
+                        .isPresent());
+        return hasJustReturned || targetIsUnfit ? end : end.plus(Takeovers.HANDOVER_RETRY_DELAY);
     }
 
     /// Returns whether a drain moves the volume, because of its label or its standby.

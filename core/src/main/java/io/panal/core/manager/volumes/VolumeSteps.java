@@ -76,7 +76,14 @@ public final class VolumeSteps {
         }
         for (String transfer : turn.view().transfers().toList()) {
             if (!turn.isFull()) {
+                List<String> names = turn.view().volumesIn(transfer).stream()
+                        .map(Volume::name)
+                        .toList();
                 Transfers.advance(transfer, turn);
+                if (turn.view().volumesIn(transfer).isEmpty()) {
+                    // A drain may find another target before the services stop its tasks.
+                    open.addAll(names);
+                }
             }
         }
         while (!open.isEmpty() && !turn.isFull()) {
