@@ -39,7 +39,7 @@ class PartialFaultsTest {
                         return history.run();
                     } catch (RuntimeException | AssertionError broken) {
                         failures.add("%nseed %d %s: %s".formatted(seed, history.faults, broken));
-                        System.out.println(failures.getLast());
+
                         return 0;
                     }
                 })

@@ -112,7 +112,11 @@ final class StandbySteps {
             return false;
         }
         boolean isNew = round.startedAt().plus(START_TIMEOUT).isAfter(turn.now());
-        boolean followsFailover = isNew && group.origin().standbys().takeover().isPresent();
+        boolean followsFailover = group.origin()
+                .standbys()
+                .takeover()
+                .filter(last -> last.at().plus(START_TIMEOUT).isAfter(turn.now()))
+                .isPresent();
         return group.desiredTasks(turn.view()).filter(Task::isLive).anyMatch(task -> {
             if (task.status().isReady()) {
                 return followsFailover && settledAt(task).isAfter(turn.now());
