@@ -28,12 +28,12 @@ final class FailoverInvariants {
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(15);
 
     /// The longest wait without an announcement is that for a frozen disk, or for a server after a blackout.
-    private static final Duration OUTAGE_MAX = Duration.ofSeconds(120);
+    private static final Duration OUTAGE_MAX = Duration.ofMinutes(2);
 
     private static final Duration PLANNED_OUTAGE_MAX = Duration.ofSeconds(270);
 
     /// The accepted loss of five minutes, less what the leader must assume beyond the true last write.
-    private static final Duration USABLE_AGE = Duration.ofSeconds(240);
+    private static final Duration USABLE_AGE = Duration.ofMinutes(4);
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -46,6 +46,7 @@ final class FailoverInvariants {
     private Instant ownerSettledAt = Instant.EPOCH;
     private Instant avoidableSince;
     private boolean isPlannedOutage;
+    private boolean wasOwnerConnected = true;
     private Optional<SimulatedMachine> leader = Optional.empty();
     private long discardedRows;
     private long lastDiscardedRows;
@@ -184,6 +185,11 @@ final class FailoverInvariants {
                 || !(isSuitable(owner()) || hasUsableStandby())) {
             avoidableSince = now();
         }
+        // A node that returns without its disk gets the grace for mounting it again (seed 1572).
+        if (owner().disk() == DiskState.UNMOUNTED && isConnected(owner()) && !wasOwnerConnected) {
+            avoidableSince = now();
+        }
+        wasOwnerConnected = isConnected(owner());
         leader = swarm.machine("leader");
         isPlannedOutage =
                 !announcements.isEmpty() || owner().disk() == DiskState.UNMOUNTED || (isPlannedOutage && !isServed);
