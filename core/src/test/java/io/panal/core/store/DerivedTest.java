@@ -43,7 +43,7 @@ class DerivedTest {
                 change(draft);
             }
             check(draft.view());
-            View single = view;
+            View single = view.after(new Batch(draft.at(), List.of()));
             for (Change change : draft.changes()) {
                 single = single.after(new Batch(draft.at(), List.of(change)));
             }
