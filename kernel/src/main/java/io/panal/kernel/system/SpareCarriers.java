@@ -17,6 +17,9 @@ public final class SpareCarriers {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(1);
     private static final int CARRIERS_MAX = 512;
 
+    /// Limits the empty threads that make the scheduler notice its new size. About 512 are needed at first.
+    private static final int FILLER_THREADS_MAX = 8192;
+
     private SpareCarriers() {}
 
     /// Adds carriers while a new virtual thread does not start, and takes them back afterwards. Call it on a
@@ -39,7 +42,7 @@ public final class SpareCarriers {
         int usual = scheduler.getParallelism();
         do {
             if (scheduler.getParallelism() == usual || isStuck()) {
-                scheduler.setParallelism(Math.min(usual + CARRIERS_MAX, 8 * scheduler.getParallelism()));
+                addCarriers(scheduler, Math.min(usual + CARRIERS_MAX, 8 * scheduler.getParallelism()));
             } else {
                 Thread.sleep(START_TIMEOUT);
             }
@@ -47,6 +50,20 @@ public final class SpareCarriers {
         int most = scheduler.getParallelism();
         scheduler.setParallelism(usual);
         LOG.log(System.Logger.Level.INFO, () -> "virtual threads no longer need spare carriers carriers=" + most);
+    }
+
+    /// Raises the parallelism, and makes the scheduler use it.
+    ///
+    /// Java 25.0.3 starts no carrier for threads that already wait, but only when their queue has to grow.
+    private static void addCarriers(VirtualThreadSchedulerMXBean scheduler, int parallelism) {
+        if (parallelism == scheduler.getParallelism()) {
+            return;
+        }
+        scheduler.setParallelism(parallelism);
+        Thread first = Thread.startVirtualThread(() -> {});
+        for (int fillers = 0; fillers < FILLER_THREADS_MAX && first.isAlive(); fillers++) {
+            Thread _ = Thread.startVirtualThread(() -> {});
+        }
     }
 
     private static boolean isStuck() throws InterruptedException {
