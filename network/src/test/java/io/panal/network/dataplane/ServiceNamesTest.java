@@ -416,6 +416,8 @@ class ServiceNamesTest {
 
     @Test
     void aTasksServersMayBeServicesOnItsNetworks() throws IOException {
+        // It has the same address, and would keep receiving the responses.
+        first.detach("client");
         client = new NetworkNamespace(
                 first.attach(withServers("asker", "10.0.1.20", true, VIP)).namespace());
         try (DatagramChannel one =
