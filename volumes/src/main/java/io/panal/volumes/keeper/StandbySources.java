@@ -34,7 +34,9 @@ import java.util.stream.Stream;
 /// Sends rounds of this node's volumes to their standbys. Thread-safe.
 final class StandbySources {
     private static final Pattern REQUEST = Pattern.compile("(\\w+) (\\d{1,18}) (FINAL )?ROUND");
-    private static final String RESCUE = " rescue";
+
+    /// Marks the key under which a rescue keeps its lock apart from that of the regular rounds.
+    private static final String RESCUE_KEY_SUFFIX = " rescue";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration THAW_TIMEOUT = Duration.ofSeconds(5);
     /// How long the standby's node waits for this one to get the same orders.
@@ -95,7 +97,7 @@ final class StandbySources {
             standby.latest.get().filter(sending -> !sending.isAllowed()).ifPresent(Sending::cancel);
             if (!standby.turn.isLocked()
                     && served.stream()
-                            .noneMatch(each -> id.startsWith(each.serve().standby()))) {
+                            .noneMatch(volume -> id.startsWith(volume.serve().standby()))) {
                 standbys.remove(id);
             }
         });
@@ -128,8 +130,8 @@ final class StandbySources {
         boolean isRescue = isRescue(await(isRequested), request);
         return socket -> {
             // A regular round may hang on the disk, with its lock.
-            Standby standby =
-                    standbys.computeIfAbsent(request.standby() + (isRescue ? RESCUE : ""), _ -> new Standby());
+            Standby standby = standbys.computeIfAbsent(
+                    request.standby() + (isRescue ? RESCUE_KEY_SUFFIX : ""), _ -> new Standby());
             var sending = new Sending(standby, isRequested, request, socket);
             standby.latest.getAndSet(Optional.of(sending)).ifPresent(Sending::cancel);
             try (var _ = Held.lockInterruptibly(standby.turn)) {
