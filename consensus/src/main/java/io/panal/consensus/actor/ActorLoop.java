@@ -5,9 +5,11 @@ import static java.lang.System.Logger.Level.INFO;
 
 import io.panal.core.Actor;
 import io.panal.kernel.system.SingleUseThread;
+import io.panal.kernel.time.Histogram;
 import io.panal.kernel.time.HostClock;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.kernel.time.Waits;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -61,6 +63,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     /// From an event's arrival until the thread takes one, because it may also stand still between two.
     private final AtomicReference<Optional<Waits.Work>> unread = new AtomicReference<>(Optional.empty());
 
+    private Optional<Histogram> cpuTimes = Optional.empty();
+
     /// @param bytes its share of the room for offered events
     private record Letter<E>(E event, int bytes, Stopwatch waiting) {
         Letter(E event, int bytes) {
@@ -107,6 +111,12 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         this.performer = performer;
         this.broken = broken;
         this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+    }
+
+    /// Records the thread's CPU time for each event, including its effects. Call it before [#start].
+    public ActorLoop<E, F> recordCpuTimesIn(Histogram histogram) {
+        cpuTimes = Optional.of(histogram);
+        return this;
     }
 
     public ActorLoop<E, F> start() {
@@ -182,9 +192,15 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     }
 
     private void handle(E event, Instant now) {
+        long beginNanos = cpuTimes.isPresent() ? readCpuNanos() : 0;
         for (F effect : actor.on(event, now)) {
             performer.accept(effect);
         }
+        cpuTimes.ifPresent(histogram -> histogram.took(Duration.ofNanos(readCpuNanos() - beginNanos)));
+    }
+
+    private static long readCpuNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
     private @Nullable Letter<E> next() throws InterruptedException {

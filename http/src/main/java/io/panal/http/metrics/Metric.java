@@ -24,6 +24,10 @@ public enum Metric {
     PANAL_DATA_SIZE_BYTES(Type.GAUGE, "", "Size of the disk of the data root"),
     PANAL_HEAP_LIMIT_BYTES(Type.GAUGE, "", "Maximum size of the daemon's Java heap"),
     PANAL_HEAP_USED_BYTES(Type.GAUGE, "", "Used Java heap, including garbage"),
+    PANAL_LEADER_LONGEST_TURN_CPU_SECONDS(
+            Type.GAUGE, "", "On managers: CPU time of the longest turn since this manager started"),
+    PANAL_LEADER_TURN_CPU_SECONDS(
+            Type.HISTOGRAM, "", "On managers: CPU time of each turn, or other event, in the leader's thread"),
     PANAL_NETWORK_PROBLEMS(Type.GAUGE, "", "Number of network problems on this node; panal network doctor lists them"),
     PANAL_NODE_CERTIFICATE_END_SECONDS(
             Type.GAUGE, "", "Expiry of this node's certificate in Unix seconds; the node renews it long before"),

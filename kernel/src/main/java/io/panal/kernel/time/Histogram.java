@@ -3,6 +3,7 @@ package io.panal.kernel.time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Counts durations in buckets, as Prometheus' histograms do. Safe for concurrent use.
@@ -16,6 +17,7 @@ public final class Histogram {
     private final List<LongAdder> counts = new ArrayList<>();
 
     private final LongAdder nanos = new LongAdder();
+    private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
 
     public Histogram() {
         for (int i = 0; i <= BOUNDS_SECONDS.length; i++) {
@@ -31,6 +33,7 @@ public final class Histogram {
         }
         counts.get(at).increment();
         nanos.add(time.toNanos());
+        longestNanos.accumulate(time.toNanos());
     }
 
     /// @param bound upper limit in seconds; infinite for the last bucket
@@ -45,6 +48,11 @@ public final class Histogram {
             buckets.add(new Bucket(i < BOUNDS_SECONDS.length ? BOUNDS_SECONDS[i] : Double.POSITIVE_INFINITY, sum));
         }
         return buckets;
+    }
+
+    /// Returns the longest duration so far; 0 if there is none.
+    public double longestSeconds() {
+        return longestNanos.get() / NANOS;
     }
 
     public double seconds() {

@@ -239,6 +239,11 @@ public final class ManagerRole implements AutoCloseable {
         leaderListeners.forEach(Runnable::run);
     }
 
+    /// Returns the CPU time that the manager's actor took for each event.
+    public Histogram turnCpuTimes() {
+        return runtime.turnCpuTimes();
+    }
+
     /// How long it took to commit changes while this manager led.
     public Histogram transactions() {
         return runtime.transactions();

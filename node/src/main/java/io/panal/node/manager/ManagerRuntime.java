@@ -144,6 +144,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     private final NodeLog nodeLog = new NodeLog(LOG);
     private final Histogram transactions = new Histogram();
+    private final Histogram turnCpuTimes = new Histogram();
     private final AtomicReference<Neighbours> neighbours = new AtomicReference<>(new Neighbours(View.EMPTY));
     private volatile Stamp stamp = new Stamp(Instant.EPOCH, Duration.ZERO);
     private volatile Optional<Waits.Work> commit = Optional.empty();
@@ -181,7 +182,9 @@ public final class ManagerRuntime implements AutoCloseable {
         this.log = log;
         ActorLoop.Timekeeping<ManagerEvent> timekeeping =
                 new ActorLoop.Timekeeping<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new);
-        this.loop = new ActorLoop<>(ACTOR, new Manager(), timekeeping, this::perform, broken).start();
+        this.loop = new ActorLoop<>(ACTOR, new Manager(), timekeeping, this::perform, broken)
+                .recordCpuTimesIn(turnCpuTimes)
+                .start();
         this.members = new MemberWork(log::member, loop::tell);
         this.admission = new SessionAdmission(self);
         this.sharing = new SharingRuntime(
@@ -607,6 +610,10 @@ public final class ManagerRuntime implements AutoCloseable {
 
     LoadHistory loadOf(Id<Service> service) {
         return loads.getOrDefault(service, LoadHistory.NONE);
+    }
+
+    Histogram turnCpuTimes() {
+        return turnCpuTimes;
     }
 
     Histogram transactions() {

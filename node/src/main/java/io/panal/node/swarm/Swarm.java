@@ -104,12 +104,13 @@ public interface Swarm extends CarryCalls.Managers, Gate.State {
 
     /// @param certificateEnd when this node's certificate expires
     /// @param rootEnd when the swarm's root certificate expires
-    /// @param transactions how long it took to commit changes; only on managers, as is `seen`
+    /// @param transactions how long it took to commit changes; only on managers, as are the next two
     record Measures(
             String swarmId,
             Instant certificateEnd,
             Instant rootEnd,
             Optional<Histogram> transactions,
+            Optional<Histogram> turnCpuTimes,
             Optional<Observation> seen) {}
 
     /// @param state inactive, pending, active, locked or error

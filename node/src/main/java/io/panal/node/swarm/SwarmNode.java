@@ -246,6 +246,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
                     credentials.certificate().getNotAfter().toInstant(),
                     credentials.roots().getFirst().getNotAfter().toInstant(),
                     now.manager().map(ManagerRole::transactions),
+                    now.manager().map(ManagerRole::turnCpuTimes),
                     now.manager().map(ManagerRole::observe));
         });
     }

@@ -50,6 +50,10 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
             measures.flatMap(Swarm.Measures::transactions)
                     .ifPresent(times -> out.family(Metric.SWARM_RAFT_TRANSACTION_LATENCY_SECONDS)
                             .histogram(Map.of(), times));
+            measures.flatMap(Swarm.Measures::turnCpuTimes).ifPresent(times -> {
+                out.family(Metric.PANAL_LEADER_TURN_CPU_SECONDS).histogram(Map.of(), times);
+                out.value(Metric.PANAL_LEADER_LONGEST_TURN_CPU_SECONDS, times.longestSeconds());
+            });
         }
     }
 
