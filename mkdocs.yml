@@ -126,6 +126,7 @@ nav:
           - reference/alerts.md
           - reference/dashboard.md
           - reference/roles.md
+          - reference/api-rights.md
           - reference/external-ca.md
           - reference/migration.md
       - Lab and playground:

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Subcommand;
+import io.panal.core.access.Operation;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Label;
 import io.panal.core.model.Settings;
+import io.panal.core.setting.Access;
+import io.panal.core.setting.Grant;
 import io.panal.core.setting.LabelPlace;
 import io.panal.core.setting.Setting;
 import io.panal.core.setting.ValueType;
@@ -25,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -86,6 +90,33 @@ class ReferencePagesTest {
 
         assertThat(Settings.ALL).allSatisfy(label -> assertThat(page).contains("### " + label.key() + "\n"));
         compare("labels", page);
+    }
+
+    @Test
+    void apiRights() throws IOException {
+        String rows = Stream.of(Operation.values())
+                .filter(operation -> operation.access() != Access.ADMIN)
+                .collect(Collectors.groupingBy(
+                        Operation::access,
+                        TreeMap::new,
+                        Collectors.mapping(
+                                operation -> "`%s %s`".formatted(operation.method(), operation.pattern()),
+                                Collectors.joining(", "))))
+                .entrySet()
+                .stream()
+                .map(row -> "| %s | %s | %s |\n"
+                        .formatted(users(row.getKey()), row.getKey().reason(), row.getValue()))
+                .collect(Collectors.joining());
+
+        compare("api-rights", """
+                # Who may call the API
+
+                A route of the Engine API is the administrator's, unless this page says who else may call it and why.
+                [Roles](roles.md) describes roles and grants, and [Labels](labels.md) says the same of each label.
+
+                | Who | Why | Routes |
+                |---|---|---|
+                """ + rows);
     }
 
     @Test
@@ -196,9 +227,25 @@ class ReferencePagesTest {
                 .ifPresent(value -> facts.add("Default: `%s`".formatted(value.text())));
         label.prerequisite().ifPresent(other -> facts.add("Needs: `%s`".formatted(other)));
         label.places().stream().skip(1).forEach(place -> facts.add("Also for: " + place.directions()));
-        facts.add("Set by: " + (label.setter() == Setting.Role.ADMIN ? "administrators" : "deployers")
-                + (label.isVisible() ? "; viewers see it" : ""));
+        facts.add("Set by: " + users(label.access()) + (label.isVisible() ? "; viewers see it" : ""));
+        if (label.access() != Access.ADMIN) {
+            facts.add("Why: " + label.access().reason());
+        }
         return facts.stream().map("- %s\n"::formatted).collect(Collectors.joining());
+    }
+
+    private static String users(Access access) {
+        String role = switch (access.right()) {
+            case ANYBODY -> "anybody";
+            case VIEW -> "viewers and deployers";
+            case DEPLOY -> "deployers";
+            case ADMIN, HIDDEN -> "administrators";
+        };
+        return access.grants().isEmpty()
+                ? role
+                : access.grants().stream()
+                        .map(Grant::word)
+                        .collect(Collectors.joining(",", role + " with `--grant ", "`"));
     }
 
     private static String checks(Class<?> type) {

@@ -11,6 +11,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
+import io.panal.core.setting.Grant;
 import io.panal.core.text.Durations;
 import io.panal.core.text.Sizes;
 import io.panal.kernel.crypto.Certificates;
@@ -52,6 +53,7 @@ public final class UserCommands {
             new Right("deploy", "Deploy", "Stacks that the user may change and enter"),
             new Right("view", "View", "Stacks whose state and logs the user may see"));
     private static final List<Right> GRANTS = List.of(
+            new Right("grant", "Features", "Features that the user may use: " + String.join(", ", Grant.words())),
             new Right("names", "Names", "Host names for routes, such as '*.shop.example.com'"),
             new Right("ports", "Ports", "Ports that services may publish"),
             new Right("networks", "Networks", "Networks outside the stacks that services may join"),
@@ -170,6 +172,9 @@ public final class UserCommands {
         }
         JsonObject user = JsonObject.empty();
         grant(arguments, user.make("Rights").put("Tasks", (long) USUAL_TASKS));
+        if (!arguments.has("grant")) {
+            user.tree("Rights.Grants").map().remove("Features");
+        }
         storeWithNewKey(arguments, session, user, RequestPath.of(Operation.USER_CREATE, arguments.operand(0)));
         return 0;
     }
@@ -192,6 +197,7 @@ public final class UserCommands {
     private static int update(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
         JsonObject user = session.engine().get(Operation.USER_INSPECT, name);
+        boolean knowsFeatures = user.tree("Rights.Grants").map().containsKey("Features");
         RequestPath path = RequestPath.of(Operation.USER_UPDATE, name).with("version", user.number("Version.Index"));
         user.map().keySet().retainAll(List.of("Rights", "Key"));
         for (Right right : RIGHTS) {
@@ -205,6 +211,10 @@ public final class UserCommands {
             right.in(user.tree("Rights")).put(right.member(), kept);
         }
         grant(arguments, user.tree("Rights"));
+        if (!knowsFeatures && !arguments.has("grant")) {
+            // A manager of an earlier release refuses a field that it does not know.
+            user.tree("Rights.Grants").map().remove("Features");
+        }
         if (arguments.isOn("new-key") || arguments.has("cert")) {
             storeWithNewKey(arguments, session, user, path);
             return 0;
@@ -215,9 +225,16 @@ public final class UserCommands {
         if (arguments.has("expires")) {
             user.tree("Key").put("ExpiresAt", expiry(arguments, session).toString());
         }
-        session.engine().post(path, user.map());
+        store(session, path, user);
         session.out().println(name);
         return 0;
+    }
+
+    /// Sends a user's record, and prints the leader's warnings.
+    private static void store(Session session, RequestPath path, JsonObject user) throws CommandFailure, IOException {
+        for (String warning : session.engine().post(path, user.map()).texts("Warnings")) {
+            session.err().println("Warning: " + warning);
+        }
     }
 
     private static List<String> words(Arguments arguments, String flag) {
@@ -288,7 +305,7 @@ public final class UserCommands {
         JsonObject port = session.engine()
                 .post(RequestPath.of(Operation.USER_OPEN).with("host", arguments.text("address")), null);
         files.put("ca.pem", port.text("Certificate"));
-        session.engine().post(path, user.map());
+        store(session, path, user);
         session.out().write(DockerContexts.archive(name, port.text("Host"), files));
         if (session.out().checkError()) {
             throw CommandFailure.because(

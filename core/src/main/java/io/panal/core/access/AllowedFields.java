@@ -2,7 +2,7 @@ package io.panal.core.access;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Settings;
-import io.panal.core.setting.Setting;
+import io.panal.core.setting.Access;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -138,8 +138,9 @@ final class AllowedFields {
     static Optional<String> forbidden(Map<String, String> labels) {
         return labels.keySet().stream()
                 .filter(Settings::isReserved)
-                .filter(key ->
-                        !Settings.definition(key).map(Setting::setter).equals(Optional.of(Setting.Role.DEPLOYER)))
+                .filter(key -> !Settings.definition(key)
+                        .map(label -> label.access().right())
+                        .equals(Optional.of(Access.Right.DEPLOY)))
                 .findFirst()
                 .map("the unknown or reserved label "::concat);
     }

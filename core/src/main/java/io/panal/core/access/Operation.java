@@ -1,5 +1,6 @@
 package io.panal.core.access;
 
+import io.panal.core.setting.Access;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -7,152 +8,141 @@ import java.util.Optional;
 
 /// The table of the Engine API's routes, each with its right and its object; the name is its action. A route of
 /// the host that is not here is the administrator's. Panal's clients take their paths from here.
+///
+/// A row is the administrator's too, unless it names an [Access], which says who else may call it and why.
 public enum Operation {
-    SYSTEM_PING("GET /_ping", Right.ANYBODY, Subject.NONE, Place.HOST),
-    SYSTEM_PING_HEAD("HEAD /_ping", Right.ANYBODY, Subject.NONE, Place.HOST),
-    SYSTEM_VERSION("GET /version", Right.VIEW, Subject.NONE, Place.HOST),
-    SYSTEM_INFO("GET /info", Right.VIEW, Subject.NONE, Place.HOST),
-    SYSTEM_EVENTS("GET /events", Right.VIEW, Subject.NONE, Place.HOST),
-    DECISION_LIST("GET /panal/events", Right.VIEW, Subject.NONE, Place.CLUSTER),
-    SYSTEM_PROBLEMS("GET /panal/problems", Right.VIEW, Subject.NONE, Place.HOST),
-    SYSTEM_USAGE("GET /panal/usage", Right.VIEW, Subject.NONE, Place.HOST),
-    SYSTEM_WHOAMI("GET /panal/whoami", Right.VIEW, Subject.NONE, Place.HOST),
-    REGISTRY_LOGIN("POST /auth", Right.DEPLOY, Subject.NONE, Place.HOST),
-    REGISTRY_INSPECT("GET /distribution/{name...}/json", Right.DEPLOY, Subject.NONE, Place.HOST),
-    REGISTRY("GET /panal/registry", Right.ADMIN, Subject.NONE, Place.HOST),
-    REGISTRY_REMOVE("DELETE /panal/registry", Right.ADMIN, Subject.NONE, Place.HOST),
-    BUILD("POST /build", Right.ADMIN, Subject.NONE, Place.HOST),
-    ALERT_TEST("POST /panal/alerts/{name}/test", Right.ADMIN, Subject.NONE, Place.HOST),
-    AUDIT("GET /panal/audit", Right.ADMIN, Subject.NONE, Place.HOST),
-    AUDIT_OF_NODE("GET /panal/audit/own", Right.ADMIN, Subject.NONE, Place.HOST),
-    SYSTEM_PATH("GET /panal/path", Right.HIDDEN, Subject.NONE, Place.HOST),
-    IMAGE_INSPECT("GET /images/{name...}/json", Right.HIDDEN, Subject.NONE, Place.HOST),
-    IMAGE_CREATE("POST /images/create", Right.ADMIN, Subject.NONE, Place.HOST),
-    IMAGE_LOAD("POST /images/load", Right.ADMIN, Subject.NONE, Place.HOST),
-    IMAGE_GET("GET /images/{name...}/get", Right.ADMIN, Subject.NONE, Place.HOST),
-    IMAGE_TAG("POST /images/{name...}/tag", Right.ADMIN, Subject.NONE, Place.HOST),
-    IMAGE_REMOVE("DELETE /images/{name...}", Right.ADMIN, Subject.NONE, Place.HOST),
-    PLUGIN_INSPECT("GET /plugins/{name...}/json", Right.HIDDEN, Subject.NONE, Place.HOST),
-    VOLUME_INSPECT_LOCAL("GET /volumes/{name}", Right.HIDDEN, Subject.NONE, Place.HOST),
+    SYSTEM_PING("GET /_ping", Subject.NONE, Place.HOST, Access.PING),
+    SYSTEM_PING_HEAD("HEAD /_ping", Subject.NONE, Place.HOST, Access.PING),
+    SYSTEM_VERSION("GET /version", Subject.NONE, Place.HOST, Access.SWARM_FACTS),
+    SYSTEM_INFO("GET /info", Subject.NONE, Place.HOST, Access.SWARM_FACTS),
+    SYSTEM_EVENTS("GET /events", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    DECISION_LIST("GET /panal/events", Subject.NONE, Place.CLUSTER, Access.STACK_STATE),
+    SYSTEM_PROBLEMS("GET /panal/problems", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    SYSTEM_USAGE("GET /panal/usage", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    SYSTEM_WHOAMI("GET /panal/whoami", Subject.NONE, Place.HOST, Access.SWARM_FACTS),
+    REGISTRY_LOGIN("POST /auth", Subject.NONE, Place.HOST, Access.REGISTRY),
+    REGISTRY_INSPECT("GET /distribution/{name...}/json", Subject.NONE, Place.HOST, Access.REGISTRY),
+    REGISTRY("GET /panal/registry", Subject.NONE, Place.HOST),
+    REGISTRY_REMOVE("DELETE /panal/registry", Subject.NONE, Place.HOST),
+    BUILD("POST /build", Subject.NONE, Place.HOST),
+    ALERT_TEST("POST /panal/alerts/{name}/test", Subject.NONE, Place.HOST),
+    AUDIT("GET /panal/audit", Subject.NONE, Place.HOST),
+    AUDIT_OF_NODE("GET /panal/audit/own", Subject.NONE, Place.HOST),
+    SYSTEM_PATH("GET /panal/path", Subject.NONE, Place.HOST, Access.HIDDEN),
+    IMAGE_INSPECT("GET /images/{name...}/json", Subject.NONE, Place.HOST, Access.HIDDEN),
+    IMAGE_CREATE("POST /images/create", Subject.NONE, Place.HOST),
+    IMAGE_LOAD("POST /images/load", Subject.NONE, Place.HOST),
+    IMAGE_GET("GET /images/{name...}/get", Subject.NONE, Place.HOST),
+    IMAGE_TAG("POST /images/{name...}/tag", Subject.NONE, Place.HOST),
+    IMAGE_REMOVE("DELETE /images/{name...}", Subject.NONE, Place.HOST),
+    PLUGIN_INSPECT("GET /plugins/{name...}/json", Subject.NONE, Place.HOST, Access.HIDDEN),
+    VOLUME_INSPECT_LOCAL("GET /volumes/{name}", Subject.NONE, Place.HOST, Access.HIDDEN),
 
-    SWARM_INSPECT("GET /swarm", Right.VIEW, Subject.NONE, Place.CLUSTER),
-    SWARM_UNLOCK_KEY("GET /swarm/unlockkey", Right.ADMIN, Subject.NONE, Place.CLUSTER),
-    SWARM_UPDATE("POST /swarm/update", Right.ADMIN, Subject.NONE, Place.CLUSTER),
-    SWARM_INIT("POST /swarm/init", Right.ADMIN, Subject.NONE, Place.HOST),
-    SWARM_JOIN("POST /swarm/join", Right.ADMIN, Subject.NONE, Place.HOST),
-    SWARM_LEAVE("POST /swarm/leave", Right.ADMIN, Subject.NONE, Place.HOST),
-    SWARM_UNLOCK("POST /swarm/unlock", Right.ADMIN, Subject.NONE, Place.HOST),
-    SWARM_BACKUP("POST /panal/swarm/backup", Right.ADMIN, Subject.NONE, Place.HOST),
-    SWARM_SNAPSHOTS("POST /panal/swarm/snapshots", Right.ADMIN, Subject.NONE, Place.HOST),
-    SWARM_RESTORE("POST /panal/swarm/restore", Right.ADMIN, Subject.NONE, Place.HOST),
-    INVITATIONS("POST /panal/invitations", Right.ADMIN, Subject.NONE, Place.HOST),
-    INVITATIONS_REMOVE("DELETE /panal/invitations", Right.ADMIN, Subject.NONE, Place.HOST),
-    NODE_LIST("GET /nodes", Right.VIEW, Subject.NODE, Place.CLUSTER),
-    NODE_INSPECT("GET /nodes/{id}", Right.VIEW, Subject.NODE, Place.CLUSTER),
-    NODE_UPDATE("POST /nodes/{id}/update", Right.ADMIN, Subject.NODE, Place.CLUSTER),
-    NODE_REMOVE("DELETE /nodes/{id}", Right.ADMIN, Subject.NODE, Place.CLUSTER),
-    NODE_WHAT_IF("GET /panal/nodes/{id}/what-if", Right.VIEW, Subject.NODE, Place.CLUSTER),
-    REBALANCE_BEGIN("POST /panal/rebalance", Right.ADMIN, Subject.NONE, Place.CLUSTER),
-    REBALANCE_PLAN("GET /panal/rebalance/plan", Right.ADMIN, Subject.NONE, Place.CLUSTER),
-    REBALANCE_LIST("GET /panal/rebalance", Right.ADMIN, Subject.NONE, Place.CLUSTER),
-    USER_LIST("GET /panal/users", Right.ADMIN, Subject.NONE, Place.CLUSTER),
-    USER_CA("GET /panal/user-ca", Right.ADMIN, Subject.NONE, Place.HOST),
-    USER_CA_ROTATE("POST /panal/user-ca/rotate", Right.ADMIN, Subject.NONE, Place.HOST),
-    USER_OPEN("POST /panal/users/open", Right.ADMIN, Subject.NONE, Place.HOST),
-    USER_CREATE("POST /panal/users/{name}/create", Right.ADMIN, Subject.NONE, Place.CLUSTER),
-    USER_INSPECT("GET /panal/users/{name}", Right.ADMIN, Subject.NONE, Place.CLUSTER),
-    USER_UPDATE("POST /panal/users/{name}/update", Right.ADMIN, Subject.NONE, Place.CLUSTER),
-    USER_REMOVE("DELETE /panal/users/{name}", Right.ADMIN, Subject.NONE, Place.CLUSTER),
+    SWARM_INSPECT("GET /swarm", Subject.NONE, Place.CLUSTER, Access.SWARM_FACTS),
+    SWARM_UNLOCK_KEY("GET /swarm/unlockkey", Subject.NONE, Place.CLUSTER),
+    SWARM_UPDATE("POST /swarm/update", Subject.NONE, Place.CLUSTER),
+    SWARM_INIT("POST /swarm/init", Subject.NONE, Place.HOST),
+    SWARM_JOIN("POST /swarm/join", Subject.NONE, Place.HOST),
+    SWARM_LEAVE("POST /swarm/leave", Subject.NONE, Place.HOST),
+    SWARM_UNLOCK("POST /swarm/unlock", Subject.NONE, Place.HOST),
+    SWARM_BACKUP("POST /panal/swarm/backup", Subject.NONE, Place.HOST),
+    SWARM_SNAPSHOTS("POST /panal/swarm/snapshots", Subject.NONE, Place.HOST),
+    SWARM_RESTORE("POST /panal/swarm/restore", Subject.NONE, Place.HOST),
+    INVITATIONS("POST /panal/invitations", Subject.NONE, Place.HOST),
+    INVITATIONS_REMOVE("DELETE /panal/invitations", Subject.NONE, Place.HOST),
+    NODE_LIST("GET /nodes", Subject.NODE, Place.CLUSTER, Access.SWARM_FACTS),
+    NODE_INSPECT("GET /nodes/{id}", Subject.NODE, Place.CLUSTER, Access.SWARM_FACTS),
+    NODE_UPDATE("POST /nodes/{id}/update", Subject.NODE, Place.CLUSTER),
+    NODE_REMOVE("DELETE /nodes/{id}", Subject.NODE, Place.CLUSTER),
+    NODE_WHAT_IF("GET /panal/nodes/{id}/what-if", Subject.NODE, Place.CLUSTER, Access.STACK_STATE),
+    REBALANCE_BEGIN("POST /panal/rebalance", Subject.NONE, Place.CLUSTER),
+    REBALANCE_PLAN("GET /panal/rebalance/plan", Subject.NONE, Place.CLUSTER),
+    REBALANCE_LIST("GET /panal/rebalance", Subject.NONE, Place.CLUSTER),
+    USER_LIST("GET /panal/users", Subject.NONE, Place.CLUSTER),
+    USER_CA("GET /panal/user-ca", Subject.NONE, Place.HOST),
+    USER_CA_ROTATE("POST /panal/user-ca/rotate", Subject.NONE, Place.HOST),
+    USER_OPEN("POST /panal/users/open", Subject.NONE, Place.HOST),
+    USER_CREATE("POST /panal/users/{name}/create", Subject.NONE, Place.CLUSTER),
+    USER_INSPECT("GET /panal/users/{name}", Subject.NONE, Place.CLUSTER),
+    USER_UPDATE("POST /panal/users/{name}/update", Subject.NONE, Place.CLUSTER),
+    USER_REMOVE("DELETE /panal/users/{name}", Subject.NONE, Place.CLUSTER),
 
-    SERVICE_LIST("GET /services", Right.VIEW, Subject.SERVICE, Place.CLUSTER),
-    SERVICE_CREATE("POST /services/create", Right.DEPLOY, Subject.NONE, Place.CLUSTER),
-    SERVICE_CHECK("POST /panal/services/check", Right.DEPLOY, Subject.NONE, Place.CLUSTER),
-    SERVICE_INSPECT("GET /services/{id}", Right.VIEW, Subject.SERVICE, Place.CLUSTER),
-    SERVICE_UPDATE("POST /services/{id}/update", Right.DEPLOY, Subject.SERVICE, Place.CLUSTER),
-    SERVICE_REMOVE("DELETE /services/{id}", Right.DEPLOY, Subject.SERVICE, Place.CLUSTER),
-    SERVICE_NODES("GET /panal/services/{id}/nodes", Right.VIEW, Subject.SERVICE, Place.CLUSTER),
-    SERVICE_LOGS("GET /services/{id}/logs", Right.VIEW, Subject.SERVICE, Place.HOST),
-    SERVICE_REMOVED_LOGS("GET /panal/removed-services/{name}/logs", Right.VIEW, Subject.NONE, Place.HOST),
-    SERVICE_SCALING("GET /panal/services/{id}/scaling", Right.VIEW, Subject.SERVICE, Place.HOST),
-    STACK_RELEASES("GET /panal/stacks/{name}/releases", Right.VIEW, Subject.NONE, Place.CLUSTER),
-    STACK_ROLLBACK("POST /panal/stacks/{name}/rollback", Right.DEPLOY, Subject.NONE, Place.CLUSTER),
-    TASK_LIST("GET /tasks", Right.VIEW, Subject.TASK, Place.CLUSTER),
-    TASK_INSPECT("GET /tasks/{id}", Right.VIEW, Subject.TASK, Place.CLUSTER),
-    TASK_LOGS("GET /tasks/{id}/logs", Right.VIEW, Subject.TASK, Place.HOST),
-    SECRET_LIST("GET /secrets", Right.VIEW, Subject.SECRET, Place.CLUSTER),
-    SECRET_CREATE("POST /secrets/create", Right.DEPLOY, Subject.NONE, Place.CLUSTER),
-    SECRET_INSPECT("GET /secrets/{id}", Right.VIEW, Subject.SECRET, Place.CLUSTER),
-    SECRET_UPDATE("POST /secrets/{id}/update", Right.DEPLOY, Subject.SECRET, Place.CLUSTER),
-    SECRET_REMOVE("DELETE /secrets/{id}", Right.DEPLOY, Subject.SECRET, Place.CLUSTER),
-    CONFIG_LIST("GET /configs", Right.VIEW, Subject.CONFIG, Place.CLUSTER),
-    CONFIG_CREATE("POST /configs/create", Right.DEPLOY, Subject.NONE, Place.CLUSTER),
-    CONFIG_INSPECT("GET /configs/{id}", Right.VIEW, Subject.CONFIG, Place.CLUSTER),
-    CONFIG_UPDATE("POST /configs/{id}/update", Right.DEPLOY, Subject.CONFIG, Place.CLUSTER),
-    CONFIG_REMOVE("DELETE /configs/{id}", Right.DEPLOY, Subject.CONFIG, Place.CLUSTER),
-    NETWORK_LIST("GET /networks", Right.VIEW, Subject.NETWORK, Place.BOTH),
-    NETWORK_CREATE("POST /networks/create", Right.DEPLOY, Subject.NONE, Place.BOTH),
-    NETWORK_INSPECT("GET /networks/{name...}", Right.VIEW, Subject.NETWORK, Place.BOTH),
-    NETWORK_CONNECT("POST /networks/{name...}/connect", Right.ADMIN, Subject.NONE, Place.HOST),
-    NETWORK_DISCONNECT("POST /networks/{name...}/disconnect", Right.ADMIN, Subject.NONE, Place.HOST),
-    NETWORK_PRUNE("POST /networks/prune", Right.ADMIN, Subject.NONE, Place.HOST),
-    NETWORK_CHECK("GET /panal/network", Right.ADMIN, Subject.NONE, Place.HOST),
-    NETWORK_REPAIR("POST /panal/network/repair", Right.ADMIN, Subject.NONE, Place.HOST),
-    NETWORK_REMOVE("DELETE /networks/{name...}", Right.DEPLOY, Subject.NETWORK, Place.BOTH),
-    VOLUME_LIST("GET /panal/volumes", Right.VIEW, Subject.VOLUME, Place.CLUSTER),
-    VOLUME_INSPECT("GET /panal/volumes/{name}", Right.VIEW, Subject.VOLUME, Place.CLUSTER),
-    VOLUME_REMOVE("DELETE /panal/volumes/{name}", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
-    VOLUME_MOVE("POST /panal/volumes/{name}/move", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
-    VOLUME_BACKUP("POST /panal/volumes/{name}/backup", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
-    VOLUME_VERIFY("POST /panal/volumes/{name}/verify", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
-    VOLUME_TAKEOVER("POST /panal/volumes/{name}/takeover", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
-    VOLUME_CANCEL("POST /panal/volumes/{name}/cancel", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
-    VOLUME_SNAPSHOTS("GET /panal/volumes/{name}/snapshots", Right.ADMIN, Subject.NONE, Place.HOST),
-    VOLUME_COPIES("GET /panal/volumes/{name}/copies", Right.ADMIN, Subject.NONE, Place.HOST),
-    VOLUME_RESTORE("POST /panal/volumes/{name}/restore", Right.ADMIN, Subject.NONE, Place.HOST),
-    VOLUME_ADOPT("POST /panal/volumes/{name}/adopt", Right.ADMIN, Subject.NONE, Place.HOST),
-    VOLUME_CARRY("POST /panal/volumes/{name}/carry", Right.ADMIN, Subject.NONE, Place.HOST),
-    DOCKER_VOLUME_LIST("GET /panal/docker/volumes", Right.ADMIN, Subject.NONE, Place.HOST),
-    VOLUME_FORGET("POST /panal/volumes/{name}/forget", Right.ADMIN, Subject.VOLUME, Place.CLUSTER),
-    ADDRESS_LIST("GET /panal/addresses", Right.VIEW, Subject.NONE, Place.CLUSTER),
-    ADDRESS_CREATE("POST /panal/addresses/{name}/create", Right.ADMIN, Subject.NONE, Place.HOST),
-    ADDRESS_REMOVE("DELETE /panal/addresses/{name}", Right.ADMIN, Subject.NONE, Place.HOST),
+    SERVICE_LIST("GET /services", Subject.SERVICE, Place.CLUSTER, Access.STACK_STATE),
+    SERVICE_CREATE("POST /services/create", Subject.NONE, Place.CLUSTER, Access.OWN_OBJECT),
+    SERVICE_CHECK("POST /panal/services/check", Subject.NONE, Place.CLUSTER, Access.OWN_OBJECT),
+    SERVICE_INSPECT("GET /services/{id}", Subject.SERVICE, Place.CLUSTER, Access.STACK_STATE),
+    SERVICE_UPDATE("POST /services/{id}/update", Subject.SERVICE, Place.CLUSTER, Access.OWN_OBJECT),
+    SERVICE_REMOVE("DELETE /services/{id}", Subject.SERVICE, Place.CLUSTER, Access.OWN_OBJECT),
+    SERVICE_NODES("GET /panal/services/{id}/nodes", Subject.SERVICE, Place.CLUSTER, Access.STACK_STATE),
+    SERVICE_LOGS("GET /services/{id}/logs", Subject.SERVICE, Place.HOST, Access.STACK_STATE),
+    SERVICE_REMOVED_LOGS("GET /panal/removed-services/{name}/logs", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    SERVICE_SCALING("GET /panal/services/{id}/scaling", Subject.SERVICE, Place.HOST, Access.STACK_STATE),
+    STACK_RELEASES("GET /panal/stacks/{name}/releases", Subject.NONE, Place.CLUSTER, Access.STACK_STATE),
+    STACK_ROLLBACK("POST /panal/stacks/{name}/rollback", Subject.NONE, Place.CLUSTER, Access.OWN_OBJECT),
+    TASK_LIST("GET /tasks", Subject.TASK, Place.CLUSTER, Access.STACK_STATE),
+    TASK_INSPECT("GET /tasks/{id}", Subject.TASK, Place.CLUSTER, Access.STACK_STATE),
+    TASK_LOGS("GET /tasks/{id}/logs", Subject.TASK, Place.HOST, Access.STACK_STATE),
+    SECRET_LIST("GET /secrets", Subject.SECRET, Place.CLUSTER, Access.STACK_STATE),
+    SECRET_CREATE("POST /secrets/create", Subject.NONE, Place.CLUSTER, Access.OWN_OBJECT),
+    SECRET_INSPECT("GET /secrets/{id}", Subject.SECRET, Place.CLUSTER, Access.STACK_STATE),
+    SECRET_UPDATE("POST /secrets/{id}/update", Subject.SECRET, Place.CLUSTER, Access.OWN_OBJECT),
+    SECRET_REMOVE("DELETE /secrets/{id}", Subject.SECRET, Place.CLUSTER, Access.OWN_OBJECT),
+    CONFIG_LIST("GET /configs", Subject.CONFIG, Place.CLUSTER, Access.STACK_STATE),
+    CONFIG_CREATE("POST /configs/create", Subject.NONE, Place.CLUSTER, Access.OWN_OBJECT),
+    CONFIG_INSPECT("GET /configs/{id}", Subject.CONFIG, Place.CLUSTER, Access.STACK_STATE),
+    CONFIG_UPDATE("POST /configs/{id}/update", Subject.CONFIG, Place.CLUSTER, Access.OWN_OBJECT),
+    CONFIG_REMOVE("DELETE /configs/{id}", Subject.CONFIG, Place.CLUSTER, Access.OWN_OBJECT),
+    NETWORK_LIST("GET /networks", Subject.NETWORK, Place.BOTH, Access.STACK_STATE),
+    NETWORK_CREATE("POST /networks/create", Subject.NONE, Place.BOTH, Access.OWN_OBJECT),
+    NETWORK_INSPECT("GET /networks/{name...}", Subject.NETWORK, Place.BOTH, Access.STACK_STATE),
+    NETWORK_CONNECT("POST /networks/{name...}/connect", Subject.NONE, Place.HOST),
+    NETWORK_DISCONNECT("POST /networks/{name...}/disconnect", Subject.NONE, Place.HOST),
+    NETWORK_PRUNE("POST /networks/prune", Subject.NONE, Place.HOST),
+    NETWORK_CHECK("GET /panal/network", Subject.NONE, Place.HOST),
+    NETWORK_REPAIR("POST /panal/network/repair", Subject.NONE, Place.HOST),
+    NETWORK_REMOVE("DELETE /networks/{name...}", Subject.NETWORK, Place.BOTH, Access.OWN_OBJECT),
+    VOLUME_LIST("GET /panal/volumes", Subject.VOLUME, Place.CLUSTER, Access.STACK_STATE),
+    VOLUME_INSPECT("GET /panal/volumes/{name}", Subject.VOLUME, Place.CLUSTER, Access.STACK_STATE),
+    VOLUME_REMOVE("DELETE /panal/volumes/{name}", Subject.VOLUME, Place.CLUSTER, Access.OWN_VOLUME),
+    VOLUME_MOVE("POST /panal/volumes/{name}/move", Subject.VOLUME, Place.CLUSTER, Access.MOVE),
+    VOLUME_BACKUP("POST /panal/volumes/{name}/backup", Subject.VOLUME, Place.CLUSTER, Access.OWN_VOLUME),
+    VOLUME_VERIFY("POST /panal/volumes/{name}/verify", Subject.VOLUME, Place.CLUSTER, Access.VERIFY),
+    VOLUME_TAKEOVER("POST /panal/volumes/{name}/takeover", Subject.VOLUME, Place.CLUSTER, Access.TAKEOVER),
+    VOLUME_CANCEL("POST /panal/volumes/{name}/cancel", Subject.VOLUME, Place.CLUSTER, Access.OWN_VOLUME),
+    VOLUME_SNAPSHOTS("GET /panal/volumes/{name}/snapshots", Subject.NONE, Place.HOST),
+    VOLUME_COPIES("GET /panal/volumes/{name}/copies", Subject.NONE, Place.HOST),
+    VOLUME_RESTORE("POST /panal/volumes/{name}/restore", Subject.NONE, Place.HOST),
+    VOLUME_ADOPT("POST /panal/volumes/{name}/adopt", Subject.NONE, Place.HOST),
+    VOLUME_CARRY("POST /panal/volumes/{name}/carry", Subject.NONE, Place.HOST),
+    DOCKER_VOLUME_LIST("GET /panal/docker/volumes", Subject.NONE, Place.HOST),
+    VOLUME_FORGET("POST /panal/volumes/{name}/forget", Subject.VOLUME, Place.CLUSTER),
+    ADDRESS_LIST("GET /panal/addresses", Subject.NONE, Place.CLUSTER, Access.SWARM_FACTS),
+    ADDRESS_CREATE("POST /panal/addresses/{name}/create", Subject.NONE, Place.HOST),
+    ADDRESS_REMOVE("DELETE /panal/addresses/{name}", Subject.NONE, Place.HOST),
 
-    ROUTE_LIST("GET /panal/routes", Right.VIEW, Subject.NONE, Place.CLUSTER),
-    ROUTE_AUTHORITY("GET /panal/routes/authority", Right.VIEW, Subject.NONE, Place.CLUSTER),
-    ROUTE_RENEW("POST /panal/routes/{name}/renew", Right.ADMIN, Subject.NONE, Place.CLUSTER),
-    ROUTE_TRAFFIC("GET /panal/traffic", Right.VIEW, Subject.NONE, Place.HOST),
-    ROUTE_PROXIES("GET /panal/proxies", Right.VIEW, Subject.NONE, Place.HOST),
+    ROUTE_LIST("GET /panal/routes", Subject.NONE, Place.CLUSTER, Access.STACK_STATE),
+    ROUTE_AUTHORITY("GET /panal/routes/authority", Subject.NONE, Place.CLUSTER, Access.SWARM_FACTS),
+    ROUTE_RENEW("POST /panal/routes/{name}/renew", Subject.NONE, Place.CLUSTER),
+    ROUTE_TRAFFIC("GET /panal/traffic", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    ROUTE_PROXIES("GET /panal/proxies", Subject.NONE, Place.HOST, Access.SWARM_FACTS),
 
-    CONTAINER_LIST("GET /containers/json", Right.VIEW, Subject.NONE, Place.HOST),
-    CONTAINER_INSPECT("GET /containers/{name...}/json", Right.DEPLOY, Subject.CONTAINER, Place.TASK),
-    CONTAINER_LOGS("GET /containers/{name}/logs", Right.VIEW, Subject.CONTAINER, Place.TASK),
-    CONTAINER_STATS("GET /containers/{name}/stats", Right.VIEW, Subject.CONTAINER, Place.TASK),
-    CONTAINER_TOP("GET /containers/{name}/top", Right.DEPLOY, Subject.CONTAINER, Place.TASK),
-    CONTAINER_CHANGES("GET /containers/{name}/changes", Right.DEPLOY, Subject.CONTAINER, Place.TASK),
-    CONTAINER_WAIT("POST /containers/{name}/wait", Right.DEPLOY, Subject.CONTAINER, Place.TASK),
-    CONTAINER_EXPORT("GET /containers/{name}/export", Right.DEPLOY, Subject.CONTAINER, Place.TASK),
-    CONTAINER_STAT("HEAD /containers/{name}/archive", Right.DEPLOY, Subject.CONTAINER, Place.TASK),
-    CONTAINER_COPY_FROM("GET /containers/{name}/archive", Right.DEPLOY, Subject.CONTAINER, Place.TASK),
-    CONTAINER_COPY_TO("PUT /containers/{name}/archive", Right.DEPLOY, Subject.CONTAINER, Place.TASK),
-    CONTAINER_ATTACH("POST /containers/{name}/attach", Right.DEPLOY, Subject.CONTAINER, Place.TASK),
-    CONTAINER_RESIZE("POST /containers/{name}/resize", Right.DEPLOY, Subject.CONTAINER, Place.TASK),
-    CONTAINER_EXEC("POST /containers/{name}/exec", Right.DEPLOY, Subject.CONTAINER, Place.TASK),
-    EXEC_START("POST /exec/{id}/start", Right.DEPLOY, Subject.NONE, Place.TASK),
-    EXEC_RESIZE("POST /exec/{id}/resize", Right.DEPLOY, Subject.NONE, Place.TASK),
-    EXEC_INSPECT("GET /exec/{id}/json", Right.DEPLOY, Subject.NONE, Place.TASK);
-
-    /// For a route with a name in its path, in that object's stack. Otherwise in any stack: [Visibility] filters the
-    /// answer, and the leader judges what is created.
-    public enum Right {
-        /// Also without a key, because clients hide the reason of a refused ping.
-        ANYBODY,
-        VIEW,
-        DEPLOY,
-        ADMIN,
-        /// As `ADMIN`, but others get 404: `docker inspect` tries each kind of object until it gets another
-        /// status.
-        HIDDEN
-    }
+    CONTAINER_LIST("GET /containers/json", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    CONTAINER_INSPECT("GET /containers/{name...}/json", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
+    CONTAINER_LOGS("GET /containers/{name}/logs", Subject.CONTAINER, Place.TASK, Access.STACK_STATE),
+    CONTAINER_STATS("GET /containers/{name}/stats", Subject.CONTAINER, Place.TASK, Access.STACK_STATE),
+    CONTAINER_TOP("GET /containers/{name}/top", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
+    CONTAINER_CHANGES("GET /containers/{name}/changes", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
+    CONTAINER_WAIT("POST /containers/{name}/wait", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
+    CONTAINER_EXPORT("GET /containers/{name}/export", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
+    CONTAINER_STAT("HEAD /containers/{name}/archive", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
+    CONTAINER_COPY_FROM("GET /containers/{name}/archive", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
+    CONTAINER_COPY_TO("PUT /containers/{name}/archive", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
+    CONTAINER_ATTACH("POST /containers/{name}/attach", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
+    CONTAINER_RESIZE("POST /containers/{name}/resize", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
+    CONTAINER_EXEC("POST /containers/{name}/exec", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
+    EXEC_START("POST /exec/{id}/start", Subject.NONE, Place.TASK, Access.OWN_TASK),
+    EXEC_RESIZE("POST /exec/{id}/resize", Subject.NONE, Place.TASK, Access.OWN_TASK),
+    EXEC_INSPECT("GET /exec/{id}/json", Subject.NONE, Place.TASK, Access.OWN_TASK);
 
     /// What the name in the path means, or what a list has.
     public enum Subject {
@@ -201,13 +191,17 @@ public enum Operation {
     }
 
     private final String route;
-    private final Right right;
+    private final Access access;
     private final Subject subject;
     private final Place place;
 
-    Operation(String route, Right right, Subject subject, Place place) {
+    Operation(String route, Subject subject, Place place) {
+        this(route, subject, place, Access.ADMIN);
+    }
+
+    Operation(String route, Subject subject, Place place, Access access) {
         this.route = route;
-        this.right = right;
+        this.access = access;
         this.subject = subject;
         this.place = place;
     }
@@ -225,8 +219,12 @@ public enum Operation {
         return route.substring(route.indexOf(' ') + 1);
     }
 
-    public Right right() {
-        return right;
+    public Access access() {
+        return access;
+    }
+
+    public Access.Right right() {
+        return access.right();
     }
 
     public Subject subject() {

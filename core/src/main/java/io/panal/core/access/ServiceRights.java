@@ -52,8 +52,9 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .or(() -> first(spec.ports().stream(), this::port))
                 .or(() -> traefik(spec))
                 .or(() -> routes(spec))
-                .or(() -> first(
-                        spec.extensions().dependsOn().keySet().stream(), name -> service(Label.DEPENDS_ON, name)));
+                .or(() ->
+                        first(spec.extensions().dependsOn().keySet().stream(), name -> service(Label.DEPENDS_ON, name)))
+                .or(() -> new GrantChecks(deployer).refusal(spec));
     }
 
     private static <T> Optional<String> first(Stream<T> all, Function<T, Optional<String>> rule) {

@@ -7,6 +7,7 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Meta;
 import io.panal.core.model.User;
+import io.panal.core.setting.Grant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +30,15 @@ public final class UserCalls {
                 .objectNode()
                 .put("ID", user.id().value())
                 .put("Name", user.name());
+        var rights = (ObjectNode) Codec.JSON.tree(user.rights());
+        rights.withObjectProperty("Grants")
+                .set(
+                        "Features",
+                        Codec.JSON.tree(user.rights().features().stream()
+                                .map(Grant::word)
+                                .toList()));
         return node.setAll((ObjectNode) Codec.JSON.tree(user.meta()))
-                .set("Rights", Codec.JSON.tree(user.rights()))
+                .set("Rights", rights)
                 .set("Key", Codec.JSON.tree(user.key()));
     }
 
@@ -62,7 +70,8 @@ public final class UserCalls {
 
     private static ApiResult put(User user, long version) {
         return new ApiResult.Submit(
-                new Command.PutUser(user, version), done -> ApiResult.Answered.json(200, Map.of("ID", done.id())));
+                new Command.PutUser(user, version),
+                done -> ApiResult.Answered.json(200, Map.of("ID", done.id(), "Warnings", done.warnings())));
     }
 
     private static User read(Ask ask, Id<User> id, Meta meta, String name) {
@@ -90,7 +99,19 @@ public final class UserCalls {
                     "no task fits into a quota of %d bytes: write at least 4M, with a unit"
                             .formatted(rights.memoryBytes()));
         }
-        return new User(id, meta, name, rights, key, false);
+        check(
+                grants.features().orElse(List.of()),
+                String.join("|", Grant.words()),
+                "grant: choose from " + String.join(", ", Grant.words()));
+        // A client of an earlier release names no features: a new key gets none, and an existing one keeps its own.
+        List<Grant> features = grants.features().isPresent()
+                ? rights.features()
+                : ask.view()
+                        .users()
+                        .find(id)
+                        .map(stored -> stored.rights().features())
+                        .orElse(List.of());
+        return new User(id, meta, name, rights.withFeatures(features), key, false);
     }
 
     private static void check(List<String> values, String pattern, String what) {

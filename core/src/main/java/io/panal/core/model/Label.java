@@ -5,8 +5,6 @@ import static io.panal.core.setting.LabelPlace.SECRET;
 import static io.panal.core.setting.LabelPlace.SERVICE;
 import static io.panal.core.setting.LabelPlace.SWARM;
 import static io.panal.core.setting.LabelPlace.VOLUME;
-import static io.panal.core.setting.Setting.Role.ADMIN;
-import static io.panal.core.setting.Setting.Role.DEPLOYER;
 import static io.panal.core.setting.Setting.label;
 import static io.panal.core.setting.ValueType.AMOUNT;
 import static io.panal.core.setting.ValueType.BOOLEAN;
@@ -31,6 +29,7 @@ import io.panal.core.model.VolumeSettings.Move;
 import io.panal.core.model.VolumeSettings.Takeover;
 import io.panal.core.model.VolumeSettings.Writers;
 import io.panal.core.schedule.Cron;
+import io.panal.core.setting.Access;
 import io.panal.core.setting.Setting;
 import io.panal.core.setting.ValueType;
 import java.time.Duration;
@@ -41,237 +40,265 @@ import java.util.Map;
 /// The table of all labels that begin with `io.panal.`. The parser ([Settings]), the rights of roles, the reference
 /// and the JSON Schema come from it: `./test ReferencePagesTest -Dpanal.rewrite=true` writes the last two.
 ///
+/// A label is the administrator's, unless its row names an [Access], which says who else may write it and why.
+///
 /// The comment of each row is its text in `docs/reference/labels.md`; links are relative to that page.
 public interface Label {
     /// Gives the service [routes](routes.md#names-and-paths). The value lists host names, each with an optional
     /// path and with the port on which the container listens: `shop.example.com:8080, example.com/api:9000`.
-    Setting<List<Route>> HTTPS = label("https", RouteLabels.ROUTES, DEPLOYER, SERVICE);
+    Setting<List<Route>> HTTPS = label("https", RouteLabels.ROUTES, SERVICE).openedAs(Access.OWN_ROUTE);
     /// Names a secret with [your own certificate](../guides/certificates.md#use-your-own-certificate): the chain
     /// and the key in PEM format. The certificate must cover all host names of the service.
-    Setting<String> HTTPS_CERTIFICATE = label("https.certificate", SECRET_NAME, DEPLOYER, SERVICE);
+    Setting<String> HTTPS_CERTIFICATE =
+            label("https.certificate", SECRET_NAME, SERVICE).openedAs(Access.OWN_ROUTE);
     /// Lists the networks that may use the routes: `192.0.2.0/24, 2001:db8::/32`. Other clients get status 403.
     /// So do [the swarm's nodes](guards.md#nodes-as-clients), unless the list has their single addresses.
     Setting<RouteRule> HTTPS_ALLOW = label(
-                    "https.allow", RouteLabels.NETWORKS.<RouteRule>map(RouteRule.Allow::new), DEPLOYER, SERVICE)
-            .needs(HTTPS);
+                    "https.allow", RouteLabels.NETWORKS.<RouteRule>map(RouteRule.Allow::new), SERVICE)
+            .needs(HTTPS)
+            .openedAs(Access.OWN_ROUTE);
     /// Limits each client on each node: `20/s` or `100/5m`. A client may send that many requests at once, and
     /// then at that rate. Further requests get status 429.
     Setting<RouteRule> HTTPS_RATE_LIMIT =
-            label("https.rate-limit", RouteLabels.RATE, DEPLOYER, SERVICE).needs(HTTPS);
+            label("https.rate-limit", RouteLabels.RATE, SERVICE).needs(HTTPS).openedAs(Access.OWN_ROUTE);
     /// Lists host names that redirect to the first route's host: `www.example.com`. They get certificates, and
     /// answer with status 308, keeping path and query.
-    Setting<List<String>> HTTPS_REDIRECT_FROM =
-            label("https.redirect-from", RouteLabels.HOSTS, DEPLOYER, SERVICE).needs(HTTPS);
+    Setting<List<String>> HTTPS_REDIRECT_FROM = label("https.redirect-from", RouteLabels.HOSTS, SERVICE)
+            .needs(HTTPS)
+            .openedAs(Access.OWN_ROUTE);
     /// Names a secret with lines of `htpasswd`. Clients must send one of these [passwords](guards.md#passwords).
     Setting<String> HTTPS_USERS =
-            label("https.users", SECRET_NAME, DEPLOYER, SERVICE).needs(HTTPS);
+            label("https.users", SECRET_NAME, SERVICE).needs(HTTPS).openedAs(Access.OWN_ROUTE);
     /// Names an [auth service](guards.md#an-auth-service) that decides about each request: `login:4180/`.
     Setting<RouteRule.ForwardAuth> HTTPS_AUTH =
-            label("https.auth", RouteLabels.AUTH, DEPLOYER, SERVICE).needs(HTTPS);
+            label("https.auth", RouteLabels.AUTH, SERVICE).needs(HTTPS).openedAs(Access.OWN_ROUTE);
     /// Lists the headers of the auth service's answer that the application gets: `X-User, X-Email`.
-    Setting<List<String>> HTTPS_AUTH_HEADERS = label("https.auth.headers", RouteLabels.HEADER_NAMES, DEPLOYER, SERVICE)
-            .needs(HTTPS_AUTH);
+    Setting<List<String>> HTTPS_AUTH_HEADERS = label("https.auth.headers", RouteLabels.HEADER_NAMES, SERVICE)
+            .needs(HTTPS_AUTH)
+            .openedAs(Access.OWN_ROUTE);
     /// With `true`, the route `example.com/api` passes `/api/x` on as `/x`, and sets `X-Forwarded-Prefix`.
-    Setting<Boolean> HTTPS_STRIP_PREFIX = label("https.strip-prefix", BOOLEAN, DEPLOYER, SERVICE)
+    Setting<Boolean> HTTPS_STRIP_PREFIX = label("https.strip-prefix", BOOLEAN, SERVICE)
             .orElse("false")
-            .needs(HTTPS);
+            .needs(HTTPS)
+            .openedAs(Access.OWN_ROUTE);
     /// Replaces the header NAME of each request. An empty value removes the header.
-    Setting<String> HTTPS_REQUEST_HEADER = label("https.request-header.NAME", RouteLabels.HEADER, DEPLOYER, SERVICE)
-            .needs(HTTPS);
+    Setting<String> HTTPS_REQUEST_HEADER = label("https.request-header.NAME", RouteLabels.HEADER, SERVICE)
+            .needs(HTTPS)
+            .openedAs(Access.OWN_ROUTE);
     /// Replaces the header NAME of each answer. An empty value removes the header. All header labels of a service
     /// together may have 6,000 characters.
-    Setting<String> HTTPS_RESPONSE_HEADER = label("https.response-header.NAME", RouteLabels.HEADER, DEPLOYER, SERVICE)
-            .needs(HTTPS);
+    Setting<String> HTTPS_RESPONSE_HEADER = label("https.response-header.NAME", RouteLabels.HEADER, SERVICE)
+            .needs(HTTPS)
+            .openedAs(Access.OWN_ROUTE);
     /// With `true`, the proxy compresses HTML, CSS, JavaScript, JSON, XML, SVG, CSV, WebAssembly and plain text
     /// with gzip. It does not compress server-sent events.
-    Setting<Boolean> HTTPS_COMPRESS =
-            label("https.compress", BOOLEAN, DEPLOYER, SERVICE).orElse("false").needs(HTTPS);
+    Setting<Boolean> HTTPS_COMPRESS = label("https.compress", BOOLEAN, SERVICE)
+            .orElse("false")
+            .needs(HTTPS)
+            .openedAs(Access.OWN_ROUTE);
     /// With `true`, clients may open [tunnels](guards.md#tunnels): `CONNECT`, and an `Upgrade` to other protocols
     /// than WebSocket. No guard sees what they send through a tunnel.
     /// The label also holds for routes from Traefik's labels.
     Setting<Boolean> HTTPS_TUNNELS =
-            label("https.tunnels", BOOLEAN, DEPLOYER, SERVICE).orElse("false");
+            label("https.tunnels", BOOLEAN, SERVICE).orElse("false").openedAs(Access.OWN_ROUTE);
     /// An update [fails](routes.md#updates-that-answer-5xx), and follows its `failure_action`, if the new tasks'
     /// share of 5xx on the service's routes exceeds that of the old tasks by more than this: `10%`.
     Setting<Double> UPDATE_MAX_5XX =
-            label("update.max-5xx", ValueType.SHARE, DEPLOYER, SERVICE).visible();
+            label("update.max-5xx", ValueType.SHARE, SERVICE).visible().openedAs(Access.OWN_LIFECYCLE);
 
     /// A [disruption budget](services.md#members-of-a-cluster): no update, rollback, drain, move, rebalance or
     /// pause for a backup takes a ready task away while this many are missing. The leader also keeps the tasks
     /// on different nodes.
     Setting<Integer> MAX_UNAVAILABLE =
-            label("max-unavailable", LIMIT.withExample("1"), DEPLOYER, SERVICE).visible();
+            label("max-unavailable", LIMIT.withExample("1"), SERVICE).visible().openedAs(Access.OWN_LIFECYCLE);
 
     /// A slot never has two tasks that act: a node that loses the leader ends the task before its successor
     /// starts. Without a quorum of managers, [fenced](fence.md) tasks stop.
     Setting<Boolean> FENCE =
-            label("fence", BOOLEAN, DEPLOYER, SERVICE).orElse("false").visible();
+            label("fence", BOOLEAN, SERVICE).orElse("false").visible().openedAs(Access.OWN_LIFECYCLE);
 
     /// The most tasks. Every service that scales needs this label.
-    Setting<Long> SCALE_MAX = label("scale.max", COUNT, DEPLOYER, SERVICE).visible();
+    Setting<Long> SCALE_MAX = label("scale.max", COUNT, SERVICE).visible().openedAs(Access.OWN_LIFECYCLE);
     /// The fewest tasks of a service that [scales by load](../guides/scale.md). With 0, the service sleeps while
     /// nobody uses it.
-    Setting<Long> SCALE_MIN =
-            label("scale.min", COUNT, DEPLOYER, SERVICE).orElse("1").visible().needs(SCALE_MAX);
+    Setting<Long> SCALE_MIN = label("scale.min", COUNT, SERVICE)
+            .orElse("1")
+            .visible()
+            .needs(SCALE_MAX)
+            .openedAs(Access.OWN_LIFECYCLE);
     /// The processor cores that each task should use, such as `0.7`. Give either this label or `requests`.
     Setting<Double> SCALE_CPU =
-            label("scale.cpu", AMOUNT, DEPLOYER, SERVICE).visible().needs(SCALE_MAX);
+            label("scale.cpu", AMOUNT, SERVICE).visible().needs(SCALE_MAX).openedAs(Access.OWN_LIFECYCLE);
     /// The open requests to the service's routes that each task should have, such as `20`. A WebSocket counts as
     /// a request, and an idle connection does not.
     Setting<Double> SCALE_REQUESTS =
-            label("scale.requests", AMOUNT, DEPLOYER, SERVICE).visible().needs(SCALE_MAX);
+            label("scale.requests", AMOUNT, SERVICE).visible().needs(SCALE_MAX).openedAs(Access.OWN_LIFECYCLE);
     /// The time without a request after which a service with `min: 0` sleeps.
-    Setting<Duration> SCALE_IDLE = label("scale.idle", DELAY, DEPLOYER, SERVICE)
+    Setting<Duration> SCALE_IDLE = label("scale.idle", DELAY, SERVICE)
             .orElse("15m")
             .visible()
-            .needs(SCALE_MAX);
+            .needs(SCALE_MAX)
+            .openedAs(Access.OWN_LIFECYCLE);
     /// How long the load must stay low before the leader removes tasks.
-    Setting<Duration> SCALE_COOLDOWN = label("scale.cooldown", DELAY, DEPLOYER, SERVICE)
+    Setting<Duration> SCALE_COOLDOWN = label("scale.cooldown", DELAY, SERVICE)
             .orElse("5m")
             .visible()
-            .needs(SCALE_MAX);
+            .needs(SCALE_MAX)
+            .openedAs(Access.OWN_LIFECYCLE);
     /// With `false`, the volume is not [pinned](../concepts/volumes.md): each node gets an empty volume of this
     /// name, as in Docker. That suits caches.
-    Setting<Boolean> VOLUME_PIN = label("volume.pin", BOOLEAN, DEPLOYER, VOLUME).orElse("true");
+    Setting<Boolean> VOLUME_PIN =
+            label("volume.pin", BOOLEAN, VOLUME).orElse("true").openedAs(Access.VOLUME_LABEL);
     /// With `true`, the volume may begin empty although Docker has files under its name on one of the servers.
     /// Otherwise the swarm refuses the service until `panal volume carry` has handed them over.
     Setting<Boolean> VOLUME_IGNORE_DOCKER =
-            label("volume.ignore-docker", BOOLEAN, DEPLOYER, VOLUME).orElse("false");
+            label("volume.ignore-docker", BOOLEAN, VOLUME).orElse("false").openedAs(Access.VOLUME_LABEL);
     /// With `many`, several services and replicas may write to the volume, all on its node.
-    Setting<Writers> VOLUME_WRITERS =
-            label("volume.writers", oneOf(Writers.values()), DEPLOYER, VOLUME).orElse("one");
+    Setting<Writers> VOLUME_WRITERS = label("volume.writers", oneOf(Writers.values()), VOLUME)
+            .orElse("one")
+            .openedAs(Access.VOLUME_LABEL);
     /// With `drain`, the volume moves to another node when you drain its node. Volumes that move together all
     /// need this label. The leader repeats a failed move after a minute or two. A volume with a
     /// [standby](standby.md#a-drain) needs no label, and stays only if you write `never`.
-    Setting<Move> VOLUME_MOVE = label("volume.move", oneOf(Move.values()), DEPLOYER, VOLUME)
+    Setting<Move> VOLUME_MOVE = label("volume.move", oneOf(Move.values()), VOLUME)
             .orElse("never")
-            .visible();
+            .visible()
+            .openedAs(Access.MOVE_LABEL);
     /// Keeps a [standby copy](standby.md) on a second node, and renews it at this interval.
     Setting<Duration> VOLUME_STANDBY =
-            label("volume.standby", delay(5, "60s"), DEPLOYER, VOLUME).visible();
+            label("volume.standby", delay(5, "60s"), VOLUME).visible().openedAs(Access.VOLUME_LABEL);
     /// With `auto`, the standby [takes over](standby.md#take-over) by itself when the volume's node is lost. The
     /// services that mount the volume are then fenced.
-    Setting<Takeover> VOLUME_TAKEOVER = label("volume.takeover", oneOf(Takeover.values()), DEPLOYER, VOLUME)
+    Setting<Takeover> VOLUME_TAKEOVER = label("volume.takeover", oneOf(Takeover.values()), VOLUME)
             .orElse("manual")
             .visible()
-            .needs(VOLUME_STANDBY);
+            .needs(VOLUME_STANDBY)
+            .openedAs(Access.TAKEOVER_LABEL);
     /// The standby takes over by itself only if it lacks the writes of at most this period. The default is five
     /// intervals, and at least five minutes.
-    Setting<Duration> VOLUME_TAKEOVER_LOSS = label("volume.takeover.loss", delay(1, "5m"), DEPLOYER, VOLUME)
+    Setting<Duration> VOLUME_TAKEOVER_LOSS = label("volume.takeover.loss", delay(1, "5m"), VOLUME)
             .visible()
-            .needs(VOLUME_TAKEOVER);
+            .needs(VOLUME_TAKEOVER)
+            .openedAs(Access.TAKEOVER_LABEL);
     /// A shell command that runs in the container before the last round of a move or of a backup by pause. For
     /// PostgreSQL, `psql -U postgres -c checkpoint` shortens the stop.
-    Setting<String> VOLUME_FLUSH = label("volume.flush", COMMAND, DEPLOYER, VOLUME);
+    Setting<String> VOLUME_FLUSH = label("volume.flush", COMMAND, VOLUME).openedAs(Access.VOLUME_LABEL);
     /// Names the secret that describes the [repository](backups.md#repositories) of the volume's backups.
-    Setting<String> BACKUP_TO = label("backup.to", SECRET_NAME, DEPLOYER, VOLUME, SWARM);
+    Setting<String> BACKUP_TO = label("backup.to", SECRET_NAME, VOLUME, SWARM).openedAs(Access.VOLUME_LABEL);
     /// When to back the volume up. The leader makes up for a backup that was due while the node was down, and
     /// repeats a failed one at growing intervals. It makes none while no service mounts the volume.
-    Setting<Cron> BACKUP_SCHEDULE =
-            label("backup.schedule", CRON, DEPLOYER, VOLUME, SWARM).visible().needs(BACKUP_TO);
+    Setting<Cron> BACKUP_SCHEDULE = label("backup.schedule", CRON, VOLUME, SWARM)
+            .visible()
+            .needs(BACKUP_TO)
+            .openedAs(Access.VOLUME_LABEL);
     /// The time zone of `schedule` and `verify`.
-    Setting<ZoneId> BACKUP_TIMEZONE = label("backup.timezone", TIME_ZONE, DEPLOYER, VOLUME, SWARM)
+    Setting<ZoneId> BACKUP_TIMEZONE = label("backup.timezone", TIME_ZONE, VOLUME, SWARM)
             .orElse("UTC")
-            .visible();
+            .visible()
+            .openedAs(Access.VOLUME_LABEL);
     /// How a backup [becomes consistent](backups.md#methods): `snapshot`, `pause`, `dump` or `live`.
-    Setting<Method> BACKUP_BY = label("backup.by", oneOf(Method.values()), DEPLOYER, VOLUME);
+    Setting<Method> BACKUP_BY =
+            label("backup.by", oneOf(Method.values()), VOLUME).openedAs(Access.VOLUME_LABEL);
     /// A shell command that runs in the task's container. The backup saves its output instead of the files. A
     /// dump that writes nothing for five minutes has failed.
-    Setting<String> BACKUP_DUMP = label("backup.dump", COMMAND, DEPLOYER, VOLUME);
+    Setting<String> BACKUP_DUMP = label("backup.dump", COMMAND, VOLUME).openedAs(Access.VOLUME_LABEL);
     /// A shell command that reads the output of `dump` during a restore.
-    Setting<String> BACKUP_LOAD = label("backup.load", COMMAND, DEPLOYER, VOLUME);
+    Setting<String> BACKUP_LOAD = label("backup.load", COMMAND, VOLUME).openedAs(Access.VOLUME_LABEL);
     /// Which snapshots to keep: numbers for `last`, `hourly`, `daily`, `weekly`, `monthly` and `yearly`, as in
     /// `daily=7,weekly=4`. Each backup then deletes all other snapshots. `last` is 3 unless you give it. Without
     /// this label, all snapshots stay.
-    Setting<Map<String, Integer>> BACKUP_KEEP = label("backup.keep", VolumeSettings.RETENTION, DEPLOYER, VOLUME, SWARM)
-            .visible();
+    Setting<Map<String, Integer>> BACKUP_KEEP = label("backup.keep", VolumeSettings.RETENTION, VOLUME, SWARM)
+            .visible()
+            .openedAs(Access.VOLUME_LABEL);
     /// When to [prove the last backup](../guides/back-up-a-volume.md#prove-the-backup), in the form of
     /// `schedule`.
-    Setting<Cron> BACKUP_VERIFY = label("backup.verify", CRON, DEPLOYER, VOLUME).needs(BACKUP_TO);
+    Setting<Cron> BACKUP_VERIFY =
+            label("backup.verify", CRON, VOLUME).needs(BACKUP_TO).openedAs(Access.VERIFY_LABEL);
     /// A shell command that must succeed on the restored copy. Without this label, the service's health check
     /// must.
-    Setting<String> BACKUP_CHECK = label("backup.check", COMMAND, DEPLOYER, VOLUME);
+    Setting<String> BACKUP_CHECK = label("backup.check", COMMAND, VOLUME).openedAs(Access.VOLUME_LABEL);
 
     /// With `true`, the [check of another service's backup](backups.md#checks) may run this service on a worker
     /// that its constraints exclude. That worker then gets its secrets and its backups.
     Setting<Boolean> BACKUP_CHECK_ANYWHERE =
-            label("backup.check-anywhere", BOOLEAN, DEPLOYER, SERVICE).orElse("false");
+            label("backup.check-anywhere", BOOLEAN, SERVICE).orElse("false").openedAs(Access.OWN_PLACEMENT);
     /// The services that must reach a condition before a task starts. `panal stack deploy` writes it from
     /// `depends_on`.
     Setting<Dependencies> DEPENDS_ON = label(
-            "depends-on",
-            json(Dependencies.class, "{\"shop_db\":{\"condition\":\"service_healthy\"}}"),
-            DEPLOYER,
-            SERVICE);
+                    "depends-on",
+                    json(Dependencies.class, "{\"shop_db\":{\"condition\":\"service_healthy\"}}"),
+                    SERVICE)
+            .openedAs(Access.OWN_LIFECYCLE);
     /// Commands around a task's life. `panal stack deploy` writes it from `pre_start`, `post_start` and
     /// `pre_stop`.
-    Setting<Hooks> HOOKS =
-            label("hooks", json(Hooks.class, "{\"pre_start\":[{\"command\":[\"migrate\"]}]}"), DEPLOYER, SERVICE);
+    Setting<Hooks> HOOKS = label("hooks", json(Hooks.class, "{\"pre_start\":[{\"command\":[\"migrate\"]}]}"), SERVICE)
+            .openedAs(Access.LISTED_FIELDS);
     /// A shell command that runs in a task before its stop signal, as `pre_stop` does. It can
     /// [hand a primary's role over](networking.md#members-of-a-cluster).
-    Setting<String> PRE_STOP = label("pre-stop", COMMAND, DEPLOYER, SERVICE);
+    Setting<String> PRE_STOP = label("pre-stop", COMMAND, SERVICE).openedAs(Access.OWN_TASK);
     /// When a job runs. `panal stack deploy` writes it from `triggers`.
     Setting<Schedule> SCHEDULE = label(
-            "schedule", json(Schedule.class, "{\"cron\":\"0 3 * * *\",\"time_zone\":\"UTC\"}"), DEPLOYER, SERVICE);
+                    "schedule", json(Schedule.class, "{\"cron\":\"0 3 * * *\",\"time_zone\":\"UTC\"}"), SERVICE)
+            .openedAs(Access.OWN_LIFECYCLE);
     /// Settings of `docker run` that services lack, with the names of the API's `HostConfig`.
     /// `panal stack deploy` writes it from keys such as `shm_size` and `devices`.
-    Setting<HostWishes> HOST = label("host", json(HostWishes.class, "{\"ShmSize\":67108864}"), DEPLOYER, SERVICE);
+    Setting<HostWishes> HOST = label("host", json(HostWishes.class, "{\"ShmSize\":67108864}"), SERVICE)
+            .openedAs(Access.LISTED_FIELDS);
     /// What of `io.panal.host` services may use. `panal swarm update --allow` writes it.
-    Setting<List<String>> ALLOW = label("allow", oneOf(TaskExtensions.SUBJECTS).list(), ADMIN, SWARM)
+    Setting<List<String>> ALLOW = label("allow", oneOf(TaskExtensions.SUBJECTS).list(), SWARM)
             .orElse("")
             .visible();
     /// How long nodes keep [the logs of removed tasks](services.md#logs-of-removed-tasks); 0 keeps none.
     /// `panal swarm update --log-keep` writes it.
     Setting<Duration> LOG_KEEP =
-            label("log.keep", ValueType.AGE, ADMIN, SWARM).orElse("7d").visible();
+            label("log.keep", ValueType.AGE, SWARM).orElse("7d").visible();
     /// How much of its disk each node uses for them. `panal swarm update --log-keep-size` writes it.
     Setting<Long> LOG_KEEP_SIZE =
-            label("log.keep-size", ValueType.SIZE, ADMIN, SWARM).orElse("1g").visible();
+            label("log.keep-size", ValueType.SIZE, SWARM).orElse("1g").visible();
     /// The ACME directory from which routes get their certificates.
     Setting<String> HTTPS_DIRECTORY =
-            label("https.directory", RouteLabels.DIRECTORY, ADMIN, SWARM).orElse(HttpsSettings.LETS_ENCRYPT);
+            label("https.directory", RouteLabels.DIRECTORY, SWARM).orElse(HttpsSettings.LETS_ENCRYPT);
     /// PEM of the authorities that the directory's own certificate may come from, beside the host's.
-    Setting<String> HTTPS_DIRECTORY_CA = label("https.directory-ca", TEXT, ADMIN, SWARM);
+    Setting<String> HTTPS_DIRECTORY_CA = label("https.directory-ca", TEXT, SWARM);
     /// The directory whose terms the administrator has accepted.
-    Setting<String> HTTPS_ACCEPTED = label("https.accepted", RouteLabels.DIRECTORY, ADMIN, SWARM);
+    Setting<String> HTTPS_ACCEPTED = label("https.accepted", RouteLabels.DIRECTORY, SWARM);
     /// The contact for a new account at the directory.
-    Setting<String> HTTPS_EMAIL = label("https.email", RouteLabels.EMAIL, ADMIN, SWARM);
+    Setting<String> HTTPS_EMAIL = label("https.email", RouteLabels.EMAIL, SWARM);
     /// Names the secret for external account binding (RFC 8555, 7.3.4).
-    Setting<String> HTTPS_EAB = label("https.eab", SECRET_NAME, ADMIN, SWARM);
+    Setting<String> HTTPS_EAB = label("https.eab", SECRET_NAME, SWARM);
     /// Names the secret with which the leader changes the DNS zone NAME.
-    Setting<String> HTTPS_DNS = label("https.dns.NAME", SECRET_NAME, ADMIN, SWARM);
+    Setting<String> HTTPS_DNS = label("https.dns.NAME", SECRET_NAME, SWARM);
     /// Whether the leader tries a name itself before it orders a certificate.
     Setting<Boolean> HTTPS_CHECK_NAMES =
-            label("https.check-names", BOOLEAN, ADMIN, SWARM).orElse("true");
+            label("https.check-names", BOOLEAN, SWARM).orElse("true");
     /// Whether Traefik's labels give routes too.
     Setting<Boolean> HTTPS_TRAEFIK_LABELS =
-            label("https.traefik-labels", BOOLEAN, ADMIN, SWARM).orElse("false");
+            label("https.traefik-labels", BOOLEAN, SWARM).orElse("false");
     /// Names the secret with what `panal route settings` has read of Traefik's configuration. With it, Traefik's
     /// labels give routes unless they are switched off.
-    Setting<String> HTTPS_TRAEFIK_FILES = label("https.traefik-files", SECRET_NAME, ADMIN, SWARM);
+    Setting<String> HTTPS_TRAEFIK_FILES = label("https.traefik-files", SECRET_NAME, SWARM);
     /// Traefik's entry points that everybody may use. Another may be a port of a private network.
     Setting<List<String>> HTTPS_TRAEFIK_ENTRYPOINTS = label(
-                    "https.traefik-entrypoints", TEXT.map(ValueType::split), ADMIN, SWARM)
+                    "https.traefik-entrypoints", TEXT.map(ValueType::split), SWARM)
             .orElse("web,websecure,http,https");
     /// The networks of the peers that may say who their client is.
     Setting<List<String>> HTTPS_TRUSTED_PROXIES =
-            label("https.trusted-proxies", RouteLabels.NETWORKS, ADMIN, SWARM).orElse("");
+            label("https.trusted-proxies", RouteLabels.NETWORKS, SWARM).orElse("");
     /// Whether the trusted proxies speak the PROXY protocol.
     Setting<Boolean> HTTPS_PROXY_PROTOCOL =
-            label("https.proxy-protocol", BOOLEAN, ADMIN, SWARM).orElse("false");
+            label("https.proxy-protocol", BOOLEAN, SWARM).orElse("false");
     /// The connections, and open requests, of one client on a node. Otherwise the node's memory decides.
-    Setting<Integer> HTTPS_CLIENT_LIMIT = label("https.client-limit", LIMIT, ADMIN, SWARM);
+    Setting<Integer> HTTPS_CLIENT_LIMIT = label("https.client-limit", LIMIT, SWARM);
     /// Makes the address in a secret a [receiver of alerts](alerts.md), and chooses the form of its messages.
-    Setting<AlertFormat> ALERT_FORMAT = label("alert.format", oneOf(AlertFormat.values()), ADMIN, SECRET);
+    Setting<AlertFormat> ALERT_FORMAT = label("alert.format", oneOf(AlertFormat.values()), SECRET);
     /// How long a problem must last before it is sent (30 seconds), or the time between two pings (a minute).
-    Setting<Duration> ALERT_PERIOD =
-            label("alert.period", DURATION, ADMIN, SECRET).needs(ALERT_FORMAT);
+    Setting<Duration> ALERT_PERIOD = label("alert.period", DURATION, SECRET).needs(ALERT_FORMAT);
     /// Marks a secret that `panal alert add` has made, and that `panal alert rm` therefore removes.
-    Setting<Boolean> ALERT_OWNED = label("alert.owned", BOOLEAN, ADMIN, SECRET).orElse("false");
+    Setting<Boolean> ALERT_OWNED = label("alert.owned", BOOLEAN, SECRET).orElse("false");
     /// The name that this version of a file has in its stack.
-    Setting<String> VERSION_OF = label("version-of", TEXT, DEPLOYER, SECRET, CONFIG);
+    Setting<String> VERSION_OF = label("version-of", TEXT, SECRET, CONFIG).openedAs(Access.NOTE);
     /// The source of the mount whose files this object contains.
-    Setting<String> COPY_OF = label("copy-of", TEXT, DEPLOYER, SECRET, CONFIG);
+    Setting<String> COPY_OF = label("copy-of", TEXT, SECRET, CONFIG).openedAs(Access.NOTE);
     /// Marks the compose file that the dashboard keeps for a stack.
-    Setting<String> STACK_FILE = label("stack-file", TEXT, DEPLOYER, CONFIG);
+    Setting<String> STACK_FILE = label("stack-file", TEXT, CONFIG).openedAs(Access.NOTE);
 }

@@ -2,9 +2,11 @@ package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.core.codec.Since;
+import io.panal.core.setting.Grant;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Somebody who reaches the Engine API with a key of their own. An id is never used again, and a name may be.
 ///
@@ -37,11 +39,37 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
         public Rights {
             view = List.copyOf(view);
             deploy = List.copyOf(deploy);
-            grants = grants == null ? new Grants(List.of(), List.of(), List.of(), List.of(), List.of()) : grants;
+            grants = grants == null
+                    ? new Grants(List.of(), List.of(), List.of(), List.of(), List.of(), Optional.empty())
+                    : grants;
         }
 
         public Rights(boolean admin, List<String> view, List<String> deploy, Grants grants, long tasks) {
             this(admin, view, deploy, grants, tasks, 0, 0);
+        }
+
+        /// Returns the granted features. A deployer of an earlier release keeps those that it had.
+        public List<Grant> features() {
+            return grants.features()
+                    .map(words -> Stream.of(Grant.values())
+                            .filter(grant -> words.contains(grant.word()))
+                            .toList())
+                    .orElseGet(this::impliedFeatures);
+        }
+
+        private List<Grant> impliedFeatures() {
+            return deploy.isEmpty() ? List.of() : Grant.OF_EARLIER_KEYS;
+        }
+
+        /// Returns these rights with exactly the given features.
+        ///
+        /// It stores no list if an earlier release would allow the same, so such keys can change in an upgrade.
+        public Rights withFeatures(List<Grant> features) {
+            List<Grant> sorted = features.stream().distinct().sorted().toList();
+            Optional<List<String>> words = sorted.equals(impliedFeatures())
+                    ? Optional.empty()
+                    : Optional.of(sorted.stream().map(Grant::word).toList());
+            return new Rights(admin, view, deploy, grants.withFeatures(words), tasks, nanoCpus, memoryBytes);
         }
 
         public boolean views(String stack) {
@@ -57,12 +85,28 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
     ///
     /// @param names the names of hosts; `*.example.com` is every name below that
     /// @param repositories secrets to which volumes may be saved; that is no right to read them
+    /// @param features the names of [Grant]s, which [Rights#features] reads; absent in a key of an earlier release
     public record Grants(
             List<String> names,
             List<String> ports,
             List<String> networks,
             List<String> secrets,
-            List<String> repositories) {
+            List<String> repositories,
+            @Since("0.3.1") Optional<List<String>> features) {
+        /// Creates grants without any feature.
+        public Grants(
+                List<String> names,
+                List<String> ports,
+                List<String> networks,
+                List<String> secrets,
+                List<String> repositories) {
+            this(names, ports, networks, secrets, repositories, Optional.of(List.of()));
+        }
+
+        Grants withFeatures(Optional<List<String>> next) {
+            return new Grants(names, ports, networks, secrets, repositories, next);
+        }
+
         public boolean hasName(String host) {
             return names.stream()
                     .anyMatch(name -> name.startsWith("*.") ? host.endsWith(name.substring(1)) : name.equals(host));

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 ///
 /// @param key such as `io.panal.scale.min`; one that ends with `.NAME` stands for any name there
 /// @param defaultValue counts if the label is missing
-/// @param setter the least role that may write the label
+/// @param access who may write the label, and why
 /// @param isVisible whether viewers see the value
 /// @param prerequisite the label without which this one would have no effect
 public record Setting<T>(
@@ -16,36 +16,39 @@ public record Setting<T>(
         List<LabelPlace> places,
         ValueType<T> type,
         Optional<Default<T>> defaultValue,
-        Role setter,
+        Access access,
         boolean isVisible,
         Optional<Setting<?>> prerequisite) {
     public static final String PREFIX = "io.panal.";
     private static final String ANY_NAME = "NAME";
 
-    public enum Role {
-        DEPLOYER,
-        ADMIN
-    }
-
     /// @param text the value as a user would write it
     public record Default<T>(String text, T value) {}
 
+    /// Defines a label that only administrators may write.
+    ///
     /// @param name the key without [#PREFIX]
-    public static <T> Setting<T> label(String name, ValueType<T> type, Role setter, LabelPlace... places) {
-        return new Setting<>(PREFIX + name, List.of(places), type, Optional.empty(), setter, false, Optional.empty());
+    public static <T> Setting<T> label(String name, ValueType<T> type, LabelPlace... places) {
+        return new Setting<>(
+                PREFIX + name, List.of(places), type, Optional.empty(), Access.ADMIN, false, Optional.empty());
     }
 
     public Setting<T> orElse(String text) {
         var parsed = new Default<>(text, type.parser().apply(text));
-        return new Setting<>(key, places, type, Optional.of(parsed), setter, isVisible, prerequisite);
+        return new Setting<>(key, places, type, Optional.of(parsed), access, isVisible, prerequisite);
+    }
+
+    /// Returns this label, opened to the deployers that `next` describes.
+    public Setting<T> openedAs(Access next) {
+        return new Setting<>(key, places, type, defaultValue, next, isVisible, prerequisite);
     }
 
     public Setting<T> visible() {
-        return new Setting<>(key, places, type, defaultValue, setter, true, prerequisite);
+        return new Setting<>(key, places, type, defaultValue, access, true, prerequisite);
     }
 
     public Setting<T> needs(Setting<?> other) {
-        return new Setting<>(key, places, type, defaultValue, setter, isVisible, Optional.of(other));
+        return new Setting<>(key, places, type, defaultValue, access, isVisible, Optional.of(other));
     }
 
     /// The key with this in place of `NAME`.

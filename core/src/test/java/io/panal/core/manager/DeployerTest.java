@@ -29,6 +29,7 @@ import io.panal.core.model.TraefikMiddleware;
 import io.panal.core.model.User;
 import io.panal.core.model.Volume;
 import io.panal.core.route.Routes;
+import io.panal.core.setting.Grant;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import java.time.Duration;
@@ -68,7 +69,8 @@ class DeployerTest {
                         ANA,
                         Meta.UNSTAMPED,
                         "ana",
-                        new User.Rights(false, List.of(), List.of("shop"), grants, 10),
+                        new User.Rights(false, List.of(), List.of("shop"), grants, 10)
+                                .withFeatures(List.of(Grant.values())),
                         new User.Key("key", cluster.now.plusSeconds(9999)),
                         false),
                 0));

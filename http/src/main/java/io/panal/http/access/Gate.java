@@ -1,6 +1,7 @@
 package io.panal.http.access;
 
 import io.panal.core.access.Deployer;
+import io.panal.core.access.GrantChecks;
 import io.panal.core.access.Operation;
 import io.panal.core.access.Stacks;
 import io.panal.core.access.Visibility;
@@ -11,6 +12,7 @@ import io.panal.core.api.Lookup;
 import io.panal.core.model.Id;
 import io.panal.core.model.Stored;
 import io.panal.core.model.User;
+import io.panal.core.setting.Access;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.Endpoint;
@@ -86,7 +88,7 @@ public final class Gate {
         caller.identified(Optional.empty(), Optional.empty());
         audited(
                 caller,
-                right(caller) == Operation.Right.ANYBODY
+                right(caller) == Access.Right.ANYBODY
                         ? endpoint
                         : _ -> {
                             User user = knownUser(caller);
@@ -107,8 +109,8 @@ public final class Gate {
                         });
     }
 
-    private static Operation.Right right(Caller caller) {
-        return caller.operation().map(Operation::right).orElse(Operation.Right.ADMIN);
+    private static Access.Right right(Caller caller) {
+        return caller.operation().map(Operation::right).orElse(Access.Right.ADMIN);
     }
 
     private User knownUser(Caller caller) throws IOException {
@@ -211,10 +213,10 @@ public final class Gate {
     private static void requireRight(Caller caller, String asked, Optional<Stored<?>> object) throws HttpRefusal {
         User user = caller.user().orElseThrow();
         Visibility visibility = caller.visibility().orElseThrow();
-        Operation.Right right = right(caller);
-        if (right == Operation.Right.ADMIN || right == Operation.Right.HIDDEN) {
+        Access.Right right = right(caller);
+        if (right == Access.Right.ADMIN || right == Access.Right.HIDDEN) {
             throw new HttpRefusal(
-                    right == Operation.Right.ADMIN ? 403 : 404,
+                    right == Access.Right.ADMIN ? 403 : 404,
                     "user %s may not do %s: only an administrator may".formatted(user.name(), caller.action())
                             + (caller.call.path().startsWith("/volumes")
                                     ? ". Use `panal volume` for a stack's volumes"
@@ -234,17 +236,22 @@ public final class Gate {
                             ? "No such container: " + asked
                             : "%s %s not found".formatted(subject.name().toLowerCase(Locale.ROOT), asked));
         }
-        Optional<String> reason = right != Operation.Right.DEPLOY
-                ? Optional.empty()
-                : object.flatMap(new Deployer(user, visibility.view())::refusalToUse);
+        var deployer = new Deployer(user, visibility.view());
+        Optional<String> reason =
+                right != Access.Right.DEPLOY ? Optional.empty() : object.flatMap(deployer::refusalToUse);
         if (reason.isPresent()) {
             throw new HttpRefusal(403, reason.get());
         }
-        if (right == Operation.Right.DEPLOY && user.rights().deploy().isEmpty()) {
+        if (right == Access.Right.DEPLOY && user.rights().deploy().isEmpty()) {
             throw new HttpRefusal(
                     403,
                     "user %1$s may only view: an administrator can grant more with `panal user update %1$s --deploy STACK`"
                             .formatted(user.name()));
+        }
+        Optional<String> missingGrant =
+                new GrantChecks(deployer).refusal(caller.operation().orElseThrow());
+        if (missingGrant.isPresent()) {
+            throw new HttpRefusal(403, missingGrant.get());
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.panal.core.Hashes;
 import io.panal.core.access.Operation;
+import io.panal.core.setting.Access;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
 import java.io.IOException;
@@ -71,7 +72,7 @@ class UsersIT {
                 .must();
         add("ana", "--deploy blog");
         add("vera", "--view blog");
-        add("otto", "--deploy bank");
+        add("otto", "--deploy bank --grant volume-labels");
         add("boss", "--admin");
         shell("docker -c otto stack deploy -c stack.yml bank; panal -c ana stack deploy -c stack.yml blog")
                 .must();
@@ -175,7 +176,7 @@ class UsersIT {
                     ? Operation.of(route).map(Operation::subject).orElse(Operation.Subject.NONE)
                     : Operation.Subject.NONE;
             int refusal =
-                    refusal(user, Operation.of(route).map(Operation::right).orElse(Operation.Right.ADMIN), subject);
+                    refusal(user, Operation.of(route).map(Operation::access).orElse(Access.ADMIN), subject);
             boolean wouldAct = refusal == 0 && !route.matches("(GET|HEAD) .*|.*/(update|create|exec)");
             if (wouldAct && !route.contains("{")) {
                 continue;
@@ -213,22 +214,26 @@ class UsersIT {
     }
 
     /// The status that the gate must give; 0 if the request passes.
-    private static int refusal(String user, Operation.Right right, Operation.Subject subject) {
+    private static int refusal(String user, Access access, Operation.Subject subject) {
+        Access.Right right = access.right();
         boolean isUnseen = switch (subject) {
             case NONE, NODE -> false;
             case SECRET, CONFIG -> !user.equals("ana");
             case SERVICE, TASK, CONTAINER, NETWORK, VOLUME -> user.equals("otto");
         };
-        if (right == Operation.Right.ANYBODY || user.equals("boss")) {
+        if (right == Access.Right.ANYBODY || user.equals("boss")) {
             return 0;
         }
         if (user.isEmpty()) {
             return 401;
         }
-        if (right != Operation.Right.ADMIN && (isUnseen || right == Operation.Right.HIDDEN)) {
+        if (right != Access.Right.ADMIN && (isUnseen || right == Access.Right.HIDDEN)) {
             return 404;
         }
-        return right == Operation.Right.ADMIN || (right == Operation.Right.DEPLOY && user.equals("vera")) ? 403 : 0;
+        if (!access.grants().isEmpty()) {
+            return 403;
+        }
+        return right == Access.Right.ADMIN || (right == Access.Right.DEPLOY && user.equals("vera")) ? 403 : 0;
     }
 
     @Test
@@ -486,7 +491,7 @@ class UsersIT {
 
     @Test
     void aGrantedRepositoryServesAVolumeButCannotBeRead() {
-        add("saver", "--deploy saved --backup-to backups");
+        add("saver", "--deploy saved --backup-to backups --grant volume-labels");
         String deploy =
                 "echo 'services: {a: {image: web, %s volumes: [a:/a], deploy: {replicas: 0}}}\nsecrets: {backups: {external: true}}\nvolumes: {a: {labels: {io.panal.backup.to: backups}}}' | panal -c saver stack deploy --resolve-image never -c - saved";
         shell("printf 'RESTIC_REPOSITORY=/srv/b\nRESTIC_PASSWORD=x' | docker secret create backups -; "

@@ -1,6 +1,8 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.access.Deployer;
+import io.panal.core.access.GrantChecks;
+import io.panal.core.access.Operation;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Secret;
 import io.panal.core.model.User;
@@ -64,6 +66,7 @@ final class UserControl {
             return Optional.of("this user's key is no longer valid");
         }
         var deployer = new Deployer(user.get(), view);
+        var grants = new GrantChecks(deployer);
         return switch (asked.command()) {
             case Command.CreateService create ->
                 deployer.refusalOfSize(create)
@@ -82,12 +85,17 @@ final class UserControl {
             case Command.CreateNetwork create -> deployer.refusalToCreate(create.spec());
             case Command.RemoveNetwork remove ->
                 view.networks().find(remove.id()).flatMap(deployer::refusalToUse);
-            case Command.CreateSecret create -> deployer.refusalToCreate(create.spec());
+            case Command.CreateSecret create ->
+                deployer.refusalToCreate(create.spec())
+                        .or(() -> grants.refusalOfFile(
+                                create.spec().name(), create.spec().templating()));
             case Command.CreateConfig create ->
                 deployer.refusalToCreateFile(
-                        create.spec().name(),
-                        create.spec().labels(),
-                        create.spec().data());
+                                create.spec().name(),
+                                create.spec().labels(),
+                                create.spec().data())
+                        .or(() -> grants.refusalOfFile(
+                                create.spec().name(), create.spec().templating()));
             case Command.UpdateSecret update ->
                 view.secrets().find(update.id()).flatMap(secret -> deployer.refusalToRelabel(secret, update.labels()));
             case Command.UpdateConfig update ->
@@ -95,7 +103,9 @@ final class UserControl {
             case Command.RemoveSecret remove -> view.secrets().find(remove.id()).flatMap(deployer::refusalToUse);
             case Command.RemoveConfig remove -> view.configs().find(remove.id()).flatMap(deployer::refusalToUse);
             case Command.ChangeVolume(String name, VolumeRequest request)
-            when isForDeployers(request) -> view.volumeNamed(name).flatMap(deployer::refusalToUse);
+            when isForDeployers(request) ->
+                grants.refusal(operationOf(request))
+                        .or(() -> view.volumeNamed(name).flatMap(deployer::refusalToUse));
             case Command _ -> Optional.of("only an administrator may do this");
         };
     }
@@ -116,6 +126,21 @@ final class UserControl {
             case VolumeRequest.Verify check -> check.repository().isEmpty();
             case VolumeRequest.Restore _, VolumeRequest.Adopt _, VolumeRequest.Forget _, VolumeRequest.Carried _ ->
                 false;
+        };
+    }
+
+    private static Operation operationOf(VolumeRequest request) {
+        return switch (request) {
+            case VolumeRequest.Move _ -> Operation.VOLUME_MOVE;
+            case VolumeRequest.TakeOver _ -> Operation.VOLUME_TAKEOVER;
+            case VolumeRequest.Cancel _ -> Operation.VOLUME_CANCEL;
+            case VolumeRequest.Remove _ -> Operation.VOLUME_REMOVE;
+            case VolumeRequest.BackUp _ -> Operation.VOLUME_BACKUP;
+            case VolumeRequest.Verify _ -> Operation.VOLUME_VERIFY;
+            case VolumeRequest.Restore _ -> Operation.VOLUME_RESTORE;
+            case VolumeRequest.Adopt _ -> Operation.VOLUME_ADOPT;
+            case VolumeRequest.Forget _ -> Operation.VOLUME_FORGET;
+            case VolumeRequest.Carried _ -> Operation.VOLUME_CARRY;
         };
     }
 }

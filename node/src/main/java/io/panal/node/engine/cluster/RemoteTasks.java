@@ -9,6 +9,7 @@ import io.panal.core.host.CreateExecution;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.User;
+import io.panal.core.setting.Access;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.ClientGoneException;
@@ -216,7 +217,7 @@ public final class RemoteTasks {
                 || exchange.header("Transfer-Encoding").isPresent();
         var head = new StringBuilder("%s %s HTTP/1.1\r\nHost: docker\r\n".formatted(exchange.method(), target));
         head.append("%s: %s\r\n".formatted(Caller.HEADER, Caller.current().name()));
-        if (Caller.isLimited() && Caller.current().operation().orElseThrow().right() == Operation.Right.DEPLOY) {
+        if (Caller.isLimited() && Caller.current().operation().orElseThrow().right() == Access.Right.DEPLOY) {
             head.append(OF_DEPLOYER + ": true\r\n");
         }
         exchange.header("Content-Type").ifPresent(type -> head.append("Content-Type: %s\r\n".formatted(type)));

@@ -1,0 +1,102 @@
+package io.panal.core.access;
+
+import io.panal.core.agent.FileTemplate;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Id;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Settings;
+import io.panal.core.setting.Grant;
+import io.panal.core.store.View;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds the features in a request for which a deployer lacks the [Grant]. It expands no template.
+///
+/// A refusal names all missing grants of the request, so that one command gives them.
+public record GrantChecks(Deployer deployer) {
+    /// `panal stack deploy` writes this into a variable for two braces that are no placeholder.
+    private static final String ESCAPED_BRACES = "{{\"{{\"}}";
+
+    private record Use(Grant grant, String description) {}
+
+    /// Returns why the user may not call a route; empty if no grant is missing.
+    public Optional<String> refusal(Operation operation) {
+        String command = "`%s`".formatted(operation.action().replace('.', ' '));
+        return refusalOfUses(operation.access().grants().stream().map(grant -> new Use(grant, command)));
+    }
+
+    Optional<String> refusal(ServiceSpec spec) {
+        Stream<String> logOptions =
+                spec.taskTemplate().logDriver().stream().flatMap(driver -> driver.options().values().stream());
+        return refusalOfUses(Stream.of(
+                        labelUses(spec.labels()),
+                        templateUses("LogDriver.Options", logOptions),
+                        spec.taskTemplate().containerSpec().stream().flatMap(this::containerUses))
+                .flatMap(uses -> uses));
+    }
+
+    /// Returns why the user may not create a secret or config with this template driver.
+    public Optional<String> refusalOfFile(String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
+        return refusalOfUses(fileUses(name, templating));
+    }
+
+    private Stream<Use> containerUses(ContainerSpec container) {
+        View view = deployer.view();
+        List<Map<String, String>> volumeLabels = container.mounts().stream()
+                .map(ContainerSpec.Mount::volumeLabels)
+                .toList();
+        return Stream.of(
+                        templateUses("ContainerSpec.Hostname", Stream.of(container.hostname())),
+                        templateUses(
+                                "ContainerSpec.Env",
+                                container.env().stream().map(variable -> variable.replace(ESCAPED_BRACES, ""))),
+                        templateUses(
+                                "VolumeOptions.Labels",
+                                volumeLabels.stream().flatMap(labels -> labels.values().stream())),
+                        volumeLabels.stream().flatMap(GrantChecks::labelUses),
+                        container.secrets().stream()
+                                .flatMap(reference -> view.secrets().find(new Id<>(reference.secretId())).stream())
+                                .flatMap(secret -> fileUses(
+                                        secret.spec().name(), secret.spec().templating())),
+                        container.configs().stream()
+                                .flatMap(reference -> view.configs().find(new Id<>(reference.configId())).stream())
+                                .flatMap(config -> fileUses(
+                                        config.spec().name(), config.spec().templating())))
+                .flatMap(uses -> uses);
+    }
+
+    private static Stream<Use> labelUses(Map<String, String> labels) {
+        return labels.keySet().stream()
+                .filter(Settings::isReserved)
+                .flatMap(key -> Settings.definition(key).stream())
+                .flatMap(label -> label.access().grants().stream().map(grant -> new Use(grant, "the label " + label)));
+    }
+
+    private static Stream<Use> templateUses(String field, Stream<String> texts) {
+        return texts.filter(text -> text.contains("{{")).map(_ -> new Use(Grant.TEMPLATES, "a template in " + field));
+    }
+
+    private static Stream<Use> fileUses(String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
+        return FileTemplate.isTemplate(templating)
+                ? Stream.of(new Use(Grant.TEMPLATES, "the template " + name))
+                : Stream.empty();
+    }
+
+    private Optional<String> refusalOfUses(Stream<Use> uses) {
+        List<Grant> granted = deployer.user().rights().features();
+        if (deployer.user().rights().admin() || granted.size() == Grant.values().length) {
+            return Optional.empty();
+        }
+        List<Use> refused = uses.filter(use -> !granted.contains(use.grant())).toList();
+        String missing = refused.stream()
+                .map(Use::grant)
+                .distinct()
+                .sorted()
+                .map(Grant::word)
+                .collect(Collectors.joining(","));
+        return refused.stream().findFirst().map(use -> deployer.grantable(use.description(), "--grant " + missing));
+    }
+}
