@@ -168,6 +168,8 @@ public record Deployer(User user, View view) {
                         .flatMap(quota -> quota.refusal(this, id, spec).stream())
                         .findFirst())
                 .or(() -> refusalOfAuthName(id, spec, stack))
+                .or(() -> NameClaims.refusalOfService(this, spec))
+                .or(() -> NameClaims.refusalOfMiddlewares(this, spec))
                 .or(() -> refusalOfRoutes(id, spec, stack))
                 .or(() -> ExpansionBudget.excessOfStack(spec, stack, view).map(this::onlyAdministrators))
                 .or(() -> refusalOfVolumeCount(spec, stack))

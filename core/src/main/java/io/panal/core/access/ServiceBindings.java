@@ -48,7 +48,8 @@ public final class ServiceBindings {
     ///
     /// @param next the service with its new spec and its previous deployment
     public static Deployment bound(Service next, Deployment request, boolean isRollback, View view) {
-        if (!next.isConfined() && !request.isConfined()) {
+        boolean isConfined = next.isConfined() || request.isConfined();
+        if (!isConfined && of(next).isEmpty()) {
             return request;
         }
         List<String> names = names(next.spec()).toList();
@@ -64,7 +65,22 @@ public final class ServiceBindings {
                 bindings.put(name, Author.ANY_STACK);
             }
         }
-        return request.withAuthor(new Author(request.author().map(Author::name).orElse(""), true, bindings));
+        return request.withAuthor(new Author(request.author().map(Author::name).orElse(""), isConfined, bindings));
+    }
+
+    /// Returns the one stack to which a name in a service's labels is bound.
+    static Optional<String> boundStack(Service asker, String name) {
+        return Optional.ofNullable(of(asker).get(name)).filter(stack -> !stack.equals(Author.ANY_STACK));
+    }
+
+    /// Returns the service with a name bound to a stack; empty for one of release 0.1.0, which has no deployment.
+    static Optional<Service> bind(Service asker, String name, String stack) {
+        Map<String, String> bindings = new TreeMap<>(of(asker));
+        bindings.put(name, stack);
+        return asker.deployment()
+                .map(last -> last.withAuthor(
+                        new Author(last.author().map(Author::name).orElse(""), last.isConfined(), bindings)))
+                .map(asker::withDeployment);
     }
 
     private static Map<String, String> of(Service service) {
@@ -75,6 +91,6 @@ public final class ServiceBindings {
     }
 
     private static Stream<String> names(ServiceSpec spec) {
-        return Stream.concat(RouteLink.ASKS.namesOf(spec), spec.extensions().dependsOn().keySet().stream());
+        return RouteLink.NEEDS.namesOf(spec);
     }
 }

@@ -67,11 +67,16 @@ record ServiceRights(Deployer deployer, View view, String stack) {
 
     Optional<String> extensions(Optional<TaskExtensions> requested) {
         return requested
-                .flatMap(task -> AllowedFields.forbidden(task.hooks(), AllowedFields.OF_HOOKS)
-                        .map(field -> Label.HOOKS + " with " + field)
-                        .or(() -> AllowedFields.forbidden(task.host(), AllowedFields.OF_HOST)
-                                .map(field -> Label.HOST + " with " + field)))
+                .flatMap(ServiceRights::forbiddenExtension)
                 .map(field -> deployer.onlyAdministrators("the label " + field));
+    }
+
+    /// Returns the first label and field of the extensions that only an administrator may set.
+    static Optional<String> forbiddenExtension(TaskExtensions task) {
+        return AllowedFields.forbidden(task.hooks(), AllowedFields.OF_HOOKS)
+                .map(field -> Label.HOOKS + " with " + field)
+                .or(() -> AllowedFields.forbidden(task.host(), AllowedFields.OF_HOST)
+                        .map(field -> Label.HOST + " with " + field));
     }
 
     private Optional<String> container(ContainerSpec spec) {

@@ -9,9 +9,11 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.User;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Which stack an object belongs to. Its label decides, which only an administrator can change; a name proves
 /// nothing.
@@ -62,5 +64,13 @@ public final class Stacks {
                         + task.id();
             case Stored<?> _ -> object.id().value();
         };
+    }
+
+    /// Returns the users who may deploy a stack and are no administrators.
+    static Stream<User> deployersOf(String stack, View view) {
+        return view.users().all().stream()
+                .filter(user -> !user.isRemoved()
+                        && !user.rights().admin()
+                        && user.rights().deploys(stack));
     }
 }

@@ -9,9 +9,11 @@ import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Settings;
+import io.panal.core.model.StackRecord;
 import io.panal.core.model.Stored;
 import io.panal.core.model.User;
 import io.panal.core.setting.Setting;
+import io.panal.core.store.StackHistory;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Locale;
@@ -133,7 +135,7 @@ public record Visibility(User user, User.Rights rights, View view) {
                         .filter(this::sees);
                 object.filter(stored -> !rights.deploys(Stacks.of(stored, view)))
                         .ifPresent(_ -> withoutValues(json));
-                return object.isPresent();
+                return object.isPresent() || isOwnPrunedFile(json);
             }
             case ROUTE_LIST, ROUTE_TRAFFIC -> {
                 return view.serviceNamed(json.path("Service").asString(""))
@@ -175,6 +177,14 @@ public record Visibility(User user, User.Rights rights, View view) {
             case Operation _ -> {}
         }
         return true;
+    }
+
+    private boolean isOwnPrunedFile(JsonNode json) {
+        var history = new StackHistory(
+                json.path("Spec").path("Labels").path(Deployment.STACK).asString(""), view);
+        return rights.deploys(history.stack())
+                && history.find(history.idOfPruned(json.path("ID").asString("")), StackRecord.Pruned.class)
+                        .isPresent();
     }
 
     /// Anybody can write labels, so the task must name the container too.

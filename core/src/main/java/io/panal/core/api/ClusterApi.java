@@ -108,7 +108,7 @@ public final class ClusterApi {
             case SECRET_UPDATE -> SecretCalls.updateSecret(ask, name);
             case SECRET_REMOVE ->
                 withoutResponse(new Command.RemoveSecret(
-                        Lookup.secret(view, name).id(),
+                        Lookup.secretOrPruned(view, name).id(),
                         query.first("deployment").isPresent()));
             case CONFIG_LIST -> SecretCalls.configs(ask);
             case CONFIG_CREATE -> SecretCalls.createConfig(ask);
@@ -116,7 +116,7 @@ public final class ClusterApi {
             case CONFIG_UPDATE -> SecretCalls.updateConfig(ask, name);
             case CONFIG_REMOVE ->
                 withoutResponse(new Command.RemoveConfig(
-                        Lookup.config(view, name).id(),
+                        Lookup.configOrPruned(view, name).id(),
                         query.first("deployment").isPresent()));
             case NETWORK_LIST -> ClusterNetworkCalls.list(ask);
             case NETWORK_CREATE -> ClusterNetworkCalls.create(ask);

@@ -1,6 +1,7 @@
 package io.panal.core.api;
 
 import io.panal.core.access.Operation;
+import io.panal.core.access.Stacks;
 import io.panal.core.model.Config;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -9,12 +10,15 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.store.PrunedFile;
 import io.panal.core.store.Table;
 import io.panal.core.store.View;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// Finds an object by the text that a user enters: its id, otherwise its name, otherwise the beginning of its id.
 public final class Lookup {
@@ -29,8 +33,8 @@ public final class Lookup {
                 case SERVICE -> Optional.of(service(view, name));
                 case TASK -> Optional.of(task(view, name));
                 case CONTAINER -> TaskNames.find(view, name).map(TaskNames.Found::task);
-                case SECRET -> Optional.of(secret(view, name));
-                case CONFIG -> Optional.of(config(view, name));
+                case SECRET -> Optional.of(secretOrPruned(view, name));
+                case CONFIG -> Optional.of(configOrPruned(view, name));
                 case NETWORK -> Optional.of(network(view, name));
                 case VOLUME -> view.volumeNamed(name).map(volume -> volume);
             };
@@ -68,6 +72,20 @@ public final class Lookup {
 
     static Config config(View view, String name) {
         return require("config", view.configs(), name, config -> config.spec().name());
+    }
+
+    /// Finds a secret, or else one that a stack's history keeps.
+    static Secret secretOrPruned(View view, String name) {
+        List<Secret> live =
+                candidates(view.secrets(), name, secret -> secret.spec().name());
+        return only("secret", name, live.isEmpty() ? findPruned(Secret.class, name, view) : live);
+    }
+
+    /// Finds a config, or else one that a stack's history keeps.
+    static Config configOrPruned(View view, String name) {
+        List<Config> live =
+                candidates(view.configs(), name, config -> config.spec().name());
+        return only("config", name, live.isEmpty() ? findPruned(Config.class, name, view) : live);
     }
 
     static Network network(View view, String name) {
@@ -112,5 +130,15 @@ public final class Lookup {
                 .filter(object -> nameOf.apply(object).equals(name))
                 .toList();
         return named.isEmpty() ? List.copyOf(table.beginningWith(name)) : named;
+    }
+
+    /// Returns one match for each stack, because a removal deletes all files of that name from its history.
+    private static <T extends Stored<T>> Collection<T> findPruned(Class<T> type, String name, View view) {
+        return PrunedFile.all(type, view)
+                .filter(file -> file.id().value().equals(name)
+                        || Stacks.nameOf(file, view).equals(name))
+                .collect(Collectors.toMap(
+                        file -> Stacks.of(file, view), file -> file, (first, _) -> first, TreeMap::new))
+                .values();
     }
 }

@@ -8,15 +8,17 @@ import io.panal.core.model.Config;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Secret;
+import io.panal.core.store.PrunedFile;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// `/secrets` and `/configs`. They differ only in whether users can read the content.
 final class SecretCalls {
-    private static final List<String> FILTERS = List.of("id", "label", "name", "names");
+    private static final List<String> FILTERS = List.of("pruned", "id", "label", "name", "names");
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9-_.]{0,62}[a-zA-Z0-9])?");
     private static final int SECRET_BYTES = 512_000;
     private static final int CONFIG_BYTES = 1_024_000;
@@ -25,16 +27,20 @@ final class SecretCalls {
 
     static ApiResult secrets(Ask ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
-        return new ApiResult.Listed(ask.view().secrets().all().stream()
-                .filter(secret -> ask.sees(secret)
+        Stream<Secret> listed = filters.flag("pruned").orElse(false)
+                ? PrunedFile.all(Secret.class, ask.view())
+                : ask.view().secrets().all().stream();
+        return new ApiResult.Listed(listed.filter(secret -> ask.sees(secret)
                         && fits(secret.id(), secret.spec().name(), secret.spec().labels(), filters))
                 .map(ApiJson::secret));
     }
 
     static ApiResult configs(Ask ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
-        return new ApiResult.Listed(ask.view().configs().all().stream()
-                .filter(config -> ask.sees(config)
+        Stream<Config> listed = filters.flag("pruned").orElse(false)
+                ? PrunedFile.all(Config.class, ask.view())
+                : ask.view().configs().all().stream();
+        return new ApiResult.Listed(listed.filter(config -> ask.sees(config)
                         && fits(config.id(), config.spec().name(), config.spec().labels(), filters))
                 .map(ApiJson::config));
     }

@@ -244,6 +244,10 @@ public interface Label {
     /// `panal stack deploy` writes it from keys such as `shm_size` and `devices`.
     Setting<HostWishes> HOST = label("host", json(HostWishes.class, "{\"ShmSize\":67108864}"), SERVICE)
             .openedAs(Access.LISTED_FIELDS);
+    /// With `true`, an administrator accepts what the stack's deployers gain through this
+    /// [privileged service](roles.md#privileged-services). Deployers can neither change nor enter the service.
+    Setting<Boolean> TRUST_DEPLOYERS =
+            label("trust-deployers", BOOLEAN, SERVICE).orElse("false");
     /// What of `io.panal.host` services may use. `panal swarm update --allow` writes it.
     Setting<List<String>> ALLOW = label("allow", oneOf(TaskExtensions.SUBJECTS).list(), SWARM)
             .orElse("")

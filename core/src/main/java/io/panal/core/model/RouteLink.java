@@ -8,6 +8,8 @@ public enum RouteLink {
     DEFINES,
     /// The names of the auth services in its labels.
     ASKS,
+    /// The names of its auth services and of its dependencies.
+    NEEDS,
     /// Its name, and its aliases in networks.
     IS_CALLED,
     /// The [Route#keys] of its routers of Traefik, and [#ANY_HOST] if these may cover more.
@@ -19,6 +21,7 @@ public enum RouteLink {
         return switch (this) {
             case DEFINES -> TraefikMiddleware.allOf(spec.labels()).keySet().stream();
             case ASKS -> RouteClaim.authServices(spec.labels(), true).stream().map(RouteRule.ForwardAuth::service);
+            case NEEDS -> Stream.concat(ASKS.namesOf(spec), spec.extensions().dependsOn().keySet().stream());
             case IS_CALLED ->
                 Stream.concat(
                         Stream.of(spec.name()),

@@ -13,6 +13,9 @@ import java.util.Optional;
 
 /// Reads the recorded releases of a stack.
 public record StackHistory(String stack, View view) {
+    /// Begins the id of each entry that keeps a pruned object.
+    static final String PRUNED = "pruned/";
+
     public Collection<Revision> carriers() {
         return view.revisionsOf(Revision.ownerOf(stack));
     }
@@ -34,7 +37,7 @@ public record StackHistory(String stack, View view) {
     }
 
     public Id<Revision> idOfPruned(String object) {
-        return new Id<>("pruned/" + stack + "/" + object);
+        return new Id<>(PRUNED + stack + "/" + object);
     }
 
     public <T extends StackRecord> Optional<T> find(Id<Revision> id, Class<T> type) {

@@ -501,6 +501,51 @@ class UsersIT {
     }
 
     @Test
+    void anAdministratorGivesAndTakesAGrant() {
+        add("tess", "--deploy slots");
+        String deploy =
+                "echo 'services: {a: {image: web, hostname: \"a{{.Task.Slot}}\", deploy: {replicas: 0}}}' | docker -c tess stack deploy --resolve-image never -c - slots";
+        assertThat(shell(deploy).err()).contains("`panal user update tess --grant templates`");
+        assertThat(panal("root", "user update tess --grant template").err()).contains("choose from templates");
+        panal("root", "user update tess --grant templates,move").must();
+        assertThat(panal("root", "user ls").must()).contains("grant=templates,move");
+        shell(deploy).must();
+        panal("root", "user update tess --grant-rm templates,move").must();
+        assertThat(shell(deploy).err()).contains("--grant templates");
+    }
+
+    @Test
+    void eachClientSaysWhatADeployerGainsFromAPrivilegedService() {
+        add("max", "--deploy mix");
+        String deploy =
+                "echo 'services: {a: {image: web, volumes: [/srv:/srv], deploy: {replicas: 0}}}' | %s stack deploy --resolve-image never -c - mix 2>&1";
+        Ran refused = shell(deploy.formatted("docker"));
+        assertThat(refused.status()).isNotZero();
+        assertThat(refused.out()).contains("mix_a is privileged");
+        assertThat(shell(deploy.formatted("panal")).must()).contains("mix_a is privileged");
+        assertThat(shell(deploy.formatted("docker")).must()).contains("mix_a is privileged");
+        assertThat(shell("panal user add mia --deploy mix >mia.zip").err()).contains("mia may deploy");
+    }
+
+    @Test
+    void aDeployerListsAndDeletesItsPrunedSecret() {
+        add("pia", "--deploy keys");
+        shell("""
+                echo old >key.txt
+                deploy() { panal -c pia stack deploy --prune --resolve-image never -c - keys; }
+                echo '{services: {a: {image: web, secrets: [a], deploy: {replicas: 0}}}, secrets: {a: {file: key.txt}}}' | deploy
+                echo 'services: {a: {image: web, deploy: {replicas: 0}}}' | deploy
+                echo 'services: {a: {image: web, user: "1", deploy: {replicas: 0}}}' | deploy
+                """).must();
+        String list = "docker -c %s secret ls -f pruned=true --format {{.Name}}";
+        assertThat(shell(list.formatted("pia")).must()).isEqualTo("keys_a");
+        assertThat(shell(list.formatted("otto")).must()).isEmpty();
+        assertThat(shell("docker -c otto secret rm keys_a").status()).isNotZero();
+        shell("docker -c pia secret rm keys_a").must();
+        assertThat(panal("pia", "stack rollback keys 1").err()).contains("keys_a was removed");
+    }
+
+    @Test
     void aForecastHasOnlyTheStacksThatAUserSees() {
         String node = panal("root", "service ps -f desired-state=running --format {{.Node}} blog_web")
                 .must();

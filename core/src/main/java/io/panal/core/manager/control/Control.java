@@ -2,7 +2,6 @@ package io.panal.core.manager.control;
 
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Voters;
-import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 
@@ -14,7 +13,8 @@ public final class Control {
     /// @return the answer to send after the turn is committed
     public static Response apply(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         View before = turn.view();
-        Response response = checked(command, turn, members, unclaimed);
+        Response response = ServiceControl.privilegeRefusal(command, before)
+                .orElseGet(() -> checked(command, turn, members, unclaimed));
         ReleaseControl.record(command, response, before, turn);
         return response;
     }
@@ -88,26 +88,8 @@ public final class Control {
                         update.id(),
                         update.version(),
                         config -> turn.put(config.relabelled(update.labels())));
-            case Command.RemoveSecret remove ->
-                FileControl.remove(
-                        "secret",
-                        turn.view()
-                                .secrets()
-                                .find(remove.id())
-                                .map(secret -> secret.spec().name()),
-                        remove.id(),
-                        Kind.SECRET,
-                        turn);
-            case Command.RemoveConfig remove ->
-                FileControl.remove(
-                        "config",
-                        turn.view()
-                                .configs()
-                                .find(remove.id())
-                                .map(config -> config.spec().name()),
-                        remove.id(),
-                        Kind.CONFIG,
-                        turn);
+            case Command.RemoveSecret remove -> FileControl.remove(remove, turn);
+            case Command.RemoveConfig remove -> FileControl.remove(remove, turn);
         };
     }
 }

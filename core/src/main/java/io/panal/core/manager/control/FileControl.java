@@ -8,6 +8,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.Kind;
+import io.panal.core.store.PrunedFile;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Optional;
@@ -98,8 +99,32 @@ final class FileControl {
                 .flatMap(volume -> view.servicesMounting(volume.name()).stream());
     }
 
+    static Response remove(Command.RemoveSecret command, Turn turn) {
+        Optional<Secret> file = command.isPruned()
+                ? Optional.empty()
+                : findWithPruned(Kind.SECRET, Secret.class, command.id(), turn.view());
+        Optional<String> name = turn.view()
+                .secrets()
+                .find(command.id())
+                .map(secret -> secret.spec().name());
+        return deleteCopies(
+                file.flatMap(PrunedFile::of), remove("secret", name, command.id(), Kind.SECRET, turn), turn);
+    }
+
+    static Response remove(Command.RemoveConfig command, Turn turn) {
+        Optional<Config> file = command.isPruned()
+                ? Optional.empty()
+                : findWithPruned(Kind.CONFIG, Config.class, command.id(), turn.view());
+        Optional<String> name = turn.view()
+                .configs()
+                .find(command.id())
+                .map(config -> config.spec().name());
+        return deleteCopies(
+                file.flatMap(PrunedFile::of), remove("config", name, command.id(), Kind.CONFIG, turn), turn);
+    }
+
     /// @param name the name of the object to remove; empty if it does not exist
-    static <T extends Stored<T>> Response remove(
+    private static <T extends Stored<T>> Response remove(
             String kind, Optional<String> name, Id<T> id, Kind<T> table, Turn turn) {
         if (name.isEmpty()) {
             return Responses.missing(kind, id);
@@ -131,5 +156,27 @@ final class FileControl {
         }
         turn.delete(table, id);
         return Responses.done(id);
+    }
+
+    /// Finds a secret or config, also one that only a stack's history has.
+    static <T extends Stored<T>> Optional<T> findWithPruned(Kind<T> table, Class<T> type, Id<T> id, View view) {
+        return view.table(table)
+                .find(id)
+                .or(() -> PrunedFile.all(type, view)
+                        .filter(file -> file.id().equals(id))
+                        .findFirst());
+    }
+
+    /// Deletes a file that a user removes from its stack's history too, so that no rollback brings it back.
+    ///
+    /// @param file empty if it is unknown, or if a deployment prunes it
+    /// @param removal the result of removing the live object
+    private static Response deleteCopies(Optional<PrunedFile> file, Response removal, Turn turn) {
+        boolean isGone = removal instanceof Response.Done || removal instanceof Response.Missing;
+        if (file.isEmpty() || !isGone) {
+            return removal;
+        }
+        file.get().copies(turn.view()).toList().forEach(copy -> turn.delete(Kind.REVISION, copy));
+        return Responses.done(file.get().object().id());
     }
 }

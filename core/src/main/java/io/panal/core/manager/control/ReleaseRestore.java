@@ -1,5 +1,6 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.access.NameClaims;
 import io.panal.core.access.Stacks;
 import io.panal.core.codec.Codec;
 import io.panal.core.decision.Decision;
@@ -99,6 +100,10 @@ final class ReleaseRestore {
         if (members.isEmpty()
                 || members.size() < release.orElseThrow().services().size()) {
             return Optional.of(new Response.Refused("the history lacks its services: deploy its file instead"));
+        }
+        Optional<String> captured = NameClaims.refusalOfNetworks(history.stack(), members, history.view());
+        if (captured.isPresent()) {
+            return captured.map(Response.Refused::new);
         }
         // A service cannot change its mode.
         List<Service> surplus = history.view().servicesOfStack(history.stack()).stream()

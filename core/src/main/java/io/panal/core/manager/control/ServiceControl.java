@@ -1,5 +1,7 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.access.NameClaims;
+import io.panal.core.access.PrivilegedServices;
 import io.panal.core.access.ServiceBindings;
 import io.panal.core.decision.Decision;
 import io.panal.core.fence.FenceWarnings;
@@ -74,7 +76,23 @@ final class ServiceControl {
         LabelErrors.of(service.spec()).forEach(error -> warnings.add(error.message()));
         warnings.addAll(PortAddressChecks.warnings(service.spec(), before));
         warnings.addAll(RouteControl.warnings(service.spec(), before));
+        warnings.addAll(accessWarnings(service.spec(), before));
         return new Response.Done(service.id().value(), 0, warnings);
+    }
+
+    /// Returns warnings about what deployers gain through a service.
+    private static List<String> accessWarnings(ServiceSpec spec, View view) {
+        return Stream.concat(PrivilegedServices.warning(spec, view).stream(), NameClaims.warnings(spec, view).stream())
+                .toList();
+    }
+
+    /// Refuses a privileged service in a deployer's stack if the client would not show the warning.
+    static Optional<Response> privilegeRefusal(Command command, View view) {
+        return command instanceof Command.CreateService create
+                        && view.services().find(create.id()).isEmpty()
+                ? PrivilegedServices.refusalToCreate(create.spec(), create.deployment(), view)
+                        .map(Responses::invalid)
+                : Optional.empty();
     }
 
     private static Optional<Response> portRefusal(ServiceSpec spec, Id<Service> self, Turn turn) {
@@ -195,6 +213,7 @@ final class ServiceControl {
         }
         revision.fresh().ifPresent(turn::put);
         List<String> warnings = new ArrayList<>(VolumeChecks.warnings(reverted, turn.view()));
+        warnings.addAll(accessWarnings(reverted.spec(), turn.view()));
         GuardChanges.warning(reverted.spec(), turn.view()).ifPresent(warnings::add);
         View before = turn.view();
         turn.put(reverted);
@@ -208,6 +227,8 @@ final class ServiceControl {
         if (turn.view().services().find(command.id()).isEmpty()) {
             return Responses.missing("service", command.id());
         }
+        NameClaims.bindToRemoved(turn.view().services().require(command.id()), turn.view())
+                .forEach(turn::put);
         turn.delete(Kind.SERVICE, command.id());
         return Responses.done(command.id());
     }

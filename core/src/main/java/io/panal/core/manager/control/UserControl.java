@@ -3,7 +3,10 @@ package io.panal.core.manager.control;
 import io.panal.core.access.Deployer;
 import io.panal.core.access.GrantChecks;
 import io.panal.core.access.Operation;
+import io.panal.core.access.PrivilegedServices;
+import io.panal.core.access.RevivedSecrets;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Config;
 import io.panal.core.model.Secret;
 import io.panal.core.model.User;
 import io.panal.core.model.UserAuthority;
@@ -42,7 +45,7 @@ final class UserControl {
                 .limit(10)
                 .forEach(other -> turn.delete(Kind.USER, other.id()));
         turn.put(user);
-        return Responses.done(user.id());
+        return new Response.Done(user.id().value(), 0, PrivilegedServices.warnings(user, view));
     }
 
     static Response put(Command.PutUserAuthority command, Turn turn) {
@@ -81,7 +84,9 @@ final class UserControl {
                         .or(() -> deployer.refusalOfSize(update));
             case Command.RemoveService remove ->
                 view.services().find(remove.id()).flatMap(deployer::refusalToUse);
-            case Command.RollBackStack back -> deployer.refusalOfStack(back.stack());
+            case Command.RollBackStack back ->
+                deployer.refusalOfStack(back.stack())
+                        .or(() -> RevivedSecrets.refusal(deployer, back.stack(), back.release()));
             case Command.CreateNetwork create -> deployer.refusalToCreate(create.spec());
             case Command.RemoveNetwork remove ->
                 view.networks().find(remove.id()).flatMap(deployer::refusalToUse);
@@ -100,8 +105,12 @@ final class UserControl {
                 view.secrets().find(update.id()).flatMap(secret -> deployer.refusalToRelabel(secret, update.labels()));
             case Command.UpdateConfig update ->
                 view.configs().find(update.id()).flatMap(config -> deployer.refusalToRelabel(config, update.labels()));
-            case Command.RemoveSecret remove -> view.secrets().find(remove.id()).flatMap(deployer::refusalToUse);
-            case Command.RemoveConfig remove -> view.configs().find(remove.id()).flatMap(deployer::refusalToUse);
+            case Command.RemoveSecret remove ->
+                FileControl.findWithPruned(Kind.SECRET, Secret.class, remove.id(), view)
+                        .flatMap(deployer::refusalToUse);
+            case Command.RemoveConfig remove ->
+                FileControl.findWithPruned(Kind.CONFIG, Config.class, remove.id(), view)
+                        .flatMap(deployer::refusalToUse);
             case Command.ChangeVolume(String name, VolumeRequest request)
             when isForDeployers(request) ->
                 grants.refusal(operationOf(request))

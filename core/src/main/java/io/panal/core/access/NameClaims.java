@@ -1,0 +1,160 @@
+package io.panal.core.access;
+
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.RouteLink;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Settings;
+import io.panal.core.model.StackRecord;
+import io.panal.core.model.Stored;
+import io.panal.core.model.TraefikMiddleware;
+import io.panal.core.model.User;
+import io.panal.core.store.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Keeps a deployer from capturing a name by which somebody else refers to an absent object.
+///
+/// A name does not prove a stack: `shop_sso_login` fits both `shop` and `shop_sso`. If the reference comes first,
+/// the deployer's object is refused. If the object comes first, the author of the reference gets a warning.
+public final class NameClaims {
+    private NameClaims() {}
+
+    /// Returns why a deployer may not create a service that others name as their auth service or dependency.
+    static Optional<String> refusalOfService(Deployer deployer, ServiceSpec spec) {
+        View view = deployer.view();
+        String name = spec.name();
+        if (view.serviceNamed(name).isPresent()) {
+            return Optional.empty();
+        }
+        boolean hidesAlias = view.servicesLinked(RouteLink.IS_CALLED, name).stream()
+                .anyMatch(other -> !other.isConfined() && !deployer.owns(other));
+        boolean isClaimed = view.servicesLinked(RouteLink.NEEDS, name).stream()
+                .filter(asker -> hidesAlias || !expectedStack(asker, name).equals(Stacks.of(spec.labels())))
+                .filter(asker -> ServiceBindings.reaches(asker, spec, view))
+                .anyMatch(asker -> deployer.refusalToUse(asker).isPresent());
+        return isClaimed
+                ? Optional.of(deployer.onlyAdministrators(
+                                "the Name %s, by which somebody else's service calls its auth service or dependency"
+                                        .formatted(name))
+                        + ". Choose another name, or ask an administrator to create this service once")
+                : Optional.empty();
+    }
+
+    /// Returns why a deployer may not define a middleware of Traefik that an administrator's service uses.
+    /// Services of other stacks never see a deployer's middlewares.
+    static Optional<String> refusalOfMiddlewares(Deployer deployer, ServiceSpec spec) {
+        View view = deployer.view();
+        List<String> added = RouteLink.DEFINES
+                .namesOf(spec)
+                .filter(name -> view.servicesLinked(RouteLink.DEFINES, name).isEmpty())
+                .toList();
+        if (added.isEmpty()) {
+            return Optional.empty();
+        }
+        for (Service other : view.servicesOfStack(Stacks.of(spec.labels()))) {
+            Optional<String> used =
+                    usedMiddlewares(other.spec()).filter(added::contains).findFirst();
+            if (used.isPresent() && deployer.refusalToUse(other).isPresent()) {
+                return Optional.of(deployer.onlyAdministrators(
+                        "the middleware %s, which guards an administrator's service".formatted(used.get())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Stream<String> usedMiddlewares(ServiceSpec spec) {
+        return Stream.concat(
+                spec.routeClaim().routers().stream().flatMap(router -> router.middlewares().stream()),
+                TraefikMiddleware.allOf(spec.labels()).values().stream().flatMap(chain -> chain.members().stream()));
+    }
+
+    /// Returns the services that must remember the stack of a removed service, each with its new binding. Most
+    /// need none, because the name implies the right stack.
+    public static List<Service> bindToRemoved(Service removed, View view) {
+        String name = removed.spec().name();
+        String stack = Stacks.of(removed, view);
+        return view.servicesLinked(RouteLink.NEEDS, name).stream()
+                .filter(asker -> name.contains("_") && !asker.id().equals(removed.id()))
+                .filter(asker -> !expectedStack(asker, name).equals(stack))
+                .filter(asker -> ServiceBindings.reaches(asker, removed.spec(), view))
+                .flatMap(asker -> ServiceBindings.bind(asker, name, stack).stream())
+                .toList();
+    }
+
+    /// Returns the stack in which a service expects another: the recorded one, its own, or the longest that fits.
+    private static String expectedStack(Service asker, String name) {
+        String stack = Stacks.of(asker.spec().labels());
+        return ServiceBindings.boundStack(asker, name)
+                .orElse(name.startsWith(stack + "_") ? stack : longestStack(name));
+    }
+
+    private static String longestStack(String name) {
+        return name.substring(0, Math.max(0, name.lastIndexOf('_')));
+    }
+
+    /// Returns why a stack's rollback must not join a network that has taken the name of a recorded one.
+    public static Optional<String> refusalOfNetworks(String stack, List<StackRecord.Member> members, View view) {
+        return members.stream()
+                .flatMap(member -> member.needs().stream())
+                .filter(need -> need.kind().equals("network"))
+                .distinct()
+                .flatMap(need ->
+                        view
+                                .networkNamed(need.name())
+                                .filter(network -> !network.id().value().equals(need.id()))
+                                .stream())
+                .filter(network -> isOfOtherDeployers(network, stack, view))
+                .findFirst()
+                .map(network ->
+                        "network %s was replaced by one of stack %s: check it, and deploy the release's file instead"
+                                .formatted(network.spec().name(), Stacks.of(network, view)));
+    }
+
+    /// Returns a warning for each object in a spec that the deployers of another stack control.
+    public static List<String> warnings(ServiceSpec spec, View view) {
+        return referencedObjects(spec, view).stream()
+                .filter(object -> isOfOtherDeployers(object, Stacks.of(spec.labels()), view))
+                .map(object -> "service %s uses %s, which belongs to stack %s: the deployers of that stack control it"
+                        .formatted(spec.name(), Stacks.nameOf(object, view), Stacks.of(object, view)))
+                .distinct()
+                .toList();
+    }
+
+    private static List<Stored<?>> referencedObjects(ServiceSpec spec, View view) {
+        List<Stored<?>> objects = new ArrayList<>();
+        for (String name : RouteLink.NEEDS.namesOf(spec).toList()) {
+            view.serviceNamed(name).ifPresent(objects::add);
+        }
+        for (var network : spec.desiredNetworks()) {
+            view.find("network", network.target()).ifPresent(objects::add);
+        }
+        for (var label : Settings.SERVICE_SECRETS) {
+            spec.settings()
+                    .find(label)
+                    .flatMap(name -> view.secretOfLabel(name, spec.labels()))
+                    .ifPresent(objects::add);
+        }
+        for (ContainerSpec.Mount mount : spec.mounts()) {
+            view.volumeNamed(mount.source()).ifPresent(objects::add);
+        }
+        spec.taskTemplate().containerSpec().ifPresent(container -> {
+            container
+                    .secrets()
+                    .forEach(file -> view.find("secret", file.secretId()).ifPresent(objects::add));
+            container
+                    .configs()
+                    .forEach(file -> view.find("config", file.configId()).ifPresent(objects::add));
+        });
+        return objects;
+    }
+
+    private static boolean isOfOtherDeployers(Stored<?> object, String stack, View view) {
+        String owner = Stacks.of(object, view);
+        return !owner.isEmpty()
+                && !owner.equals(stack)
+                && Stacks.deployersOf(owner, view).map(User::rights).anyMatch(rights -> !rights.deploys(stack));
+    }
+}

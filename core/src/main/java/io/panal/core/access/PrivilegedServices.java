@@ -1,0 +1,79 @@
+package io.panal.core.access;
+
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Label;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.User;
+import io.panal.core.store.View;
+import io.panal.core.text.Printable;
+import java.util.List;
+import java.util.Optional;
+
+/// Tells an administrator what deployers gain if a service of their stack has privileges that no grant gives.
+public final class PrivilegedServices {
+    /// Clients set this label on each service of a compose file.
+    private static final String STACK_IMAGE = "com.docker.stack.image";
+    /// Limits the users that one warning names.
+    private static final int NAMES_MAX = 5;
+
+    private PrivilegedServices() {}
+
+    /// Returns the warning for a privileged service in a stack that has deployers.
+    public static Optional<String> warning(ServiceSpec spec, View view) {
+        List<String> deployers = Stacks.deployersOf(Stacks.of(spec.labels()), view)
+                .map(User::name)
+                .limit(NAMES_MAX)
+                .toList();
+        return deployers.isEmpty() ? Optional.empty() : describeGain(spec, String.join(", ", deployers), view);
+    }
+
+    /// Returns the warnings for the stacks that a change of a user opens.
+    ///
+    /// @param view the state before the change
+    public static List<String> warnings(User next, View view) {
+        if (next.isRemoved() || next.rights().admin()) {
+            return List.of();
+        }
+        Optional<User> previous =
+                view.users().find(next.id()).filter(user -> !user.rights().admin());
+        return next.rights().deploy().stream()
+                .filter(stack ->
+                        previous.stream().noneMatch(user -> user.rights().deploys(stack)))
+                .flatMap(stack -> view.servicesOfStack(stack).stream())
+                .map(Service::spec)
+                .flatMap(spec -> describeGain(spec, next.name(), view).stream())
+                .toList();
+    }
+
+    /// Returns the warning as a refusal for `docker stack deploy`, which prints no warning about a new service.
+    public static Optional<String> refusalToCreate(ServiceSpec spec, Optional<Deployment> deployment, View view) {
+        boolean hidesWarnings = spec.labels().containsKey(STACK_IMAGE)
+                && deployment.filter(Deployment::isListed).isEmpty();
+        return hidesWarnings ? warning(spec, view) : Optional.empty();
+    }
+
+    private static Optional<String> describeGain(ServiceSpec spec, String deployers, View view) {
+        if (spec.settings().value(Label.TRUST_DEPLOYERS)) {
+            return Optional.empty();
+        }
+        return findPrivilege(spec, view)
+                .map(privilege -> ("service %s is privileged (%s), and %s may deploy its stack. "
+                                + "A deployer can read its logs, its environment and the stack's secrets, reach it on the stack's networks, "
+                                + "and replace the services that it relies on; that can lead to root on its node. "
+                                + "Move it to a stack without deployers, or accept this with the service's label %s=true")
+                        .formatted(spec.name(), Printable.line(privilege, 200), deployers, Label.TRUST_DEPLOYERS));
+    }
+
+    private static Optional<String> findPrivilege(ServiceSpec spec, View view) {
+        return AllowedFields.forbidden(spec, AllowedFields.OF_SERVICE)
+                .or(() -> spec.extensions().ofTask().flatMap(ServiceRights::forbiddenExtension))
+                .or(() -> spec.desiredNetworks().stream()
+                        .map(network -> view.find("network", network.target())
+                                .map(found -> Stacks.nameOf(found, view))
+                                .orElse(network.target()))
+                        .filter("host"::equals)
+                        .findFirst()
+                        .map("network "::concat));
+    }
+}

@@ -1,0 +1,35 @@
+package io.panal.core.access;
+
+import io.panal.core.model.Secret;
+import io.panal.core.model.StackRecord;
+import io.panal.core.store.StackHistory;
+import java.util.List;
+import java.util.Optional;
+
+/// Keeps a deployer's rollback from bringing back an administrator's pruned secret, which may be older than the
+/// deployer's key.
+public final class RevivedSecrets {
+    private RevivedSecrets() {}
+
+    /// Returns why the deployer may not return its stack to a release; empty if no pruned secret forbids it.
+    public static Optional<String> refusal(Deployer deployer, String stack, int release) {
+        var history = new StackHistory(stack, deployer.view());
+        List<String> granted = deployer.user().rights().grants().secrets();
+        return history.release(release).map(history::members).orElse(List.of()).stream()
+                .flatMap(member -> member.needs().stream())
+                .filter(need -> need.kind().equals("secret"))
+                .flatMap(need -> history.find(history.idOfPruned(need.id()), StackRecord.Pruned.class).stream())
+                .map(kept -> (Secret) kept.object())
+                .filter(secret -> !secret.isOfDeployer())
+                .map(Secret::spec)
+                .filter(spec -> !granted.contains(spec.name()))
+                .filter(spec -> !deployer.view()
+                        .secretNamed(spec.name())
+                        .map(Secret::spec)
+                        .equals(Optional.of(spec)))
+                .findFirst()
+                .map(spec -> deployer.grantable(
+                        "the administrator's pruned secret %s, which release %d needs".formatted(spec.name(), release),
+                        "--secrets " + spec.name()));
+    }
+}

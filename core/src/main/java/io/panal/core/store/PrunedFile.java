@@ -1,0 +1,72 @@
+package io.panal.core.store;
+
+import io.panal.core.model.Config;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
+import io.panal.core.model.Label;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Secret;
+import io.panal.core.model.StackRecord;
+import io.panal.core.model.Stored;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A secret or config as a stack's history keeps it after a deployment has pruned it.
+///
+/// @param data the content, in base 64
+public record PrunedFile(Stored<?> object, String name, Map<String, String> labels, String data) {
+    /// Returns empty for an object that is neither a secret nor a config.
+    public static Optional<PrunedFile> of(Stored<?> object) {
+        return switch (object) {
+            case Secret secret ->
+                Optional.of(new PrunedFile(
+                        secret,
+                        secret.spec().name(),
+                        secret.spec().labels(),
+                        secret.spec().data()));
+            case Config config ->
+                Optional.of(new PrunedFile(
+                        config,
+                        config.spec().name(),
+                        config.spec().labels(),
+                        config.spec().data()));
+            case Stored<?> _ -> Optional.empty();
+        };
+    }
+
+    /// Returns the pruned secrets, or configs, of all stacks.
+    public static <T> Stream<T> all(Class<T> type, View view) {
+        return objectsBelow(StackHistory.PRUNED, view).filter(type::isInstance).map(type::cast);
+    }
+
+    private static Stream<Stored<?>> objectsBelow(String prefix, View view) {
+        return view.revisions().beginningWith(prefix).stream()
+                .flatMap(carrier -> carrier.history().stream())
+                .map(entry -> ((StackRecord.Pruned) entry.content()).object());
+    }
+
+    public String stack() {
+        return labels.getOrDefault(Deployment.STACK, "");
+    }
+
+    /// Returns the entries of its stack's history from which a rollback could bring back this name or this
+    /// version.
+    public Stream<Id<Revision>> copies(View view) {
+        var history = new StackHistory(stack(), view);
+        return objectsBelow(history.idOfPruned("").value(), view)
+                .filter(object.getClass()::isInstance)
+                .flatMap(kept -> of(kept).stream())
+                .filter(kept -> kept.stack().equals(stack()) && (kept.name.equals(name) || isSameVersion(kept)))
+                .map(kept -> history.idOfPruned(kept.object.id().value()));
+    }
+
+    /// A rollback gives a file another name if a later version has taken its own.
+    private boolean isSameVersion(PrunedFile other) {
+        return nameInStack().equals(other.nameInStack()) && data.equals(other.data);
+    }
+
+    private String nameInStack() {
+        return labels.getOrDefault(Label.VERSION_OF.key(), name);
+    }
+}

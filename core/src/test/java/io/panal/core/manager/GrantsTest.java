@@ -1,0 +1,161 @@
+package io.panal.core.manager;
+
+import static io.panal.core.manager.TenantCluster.ADMIN;
+import static io.panal.core.manager.TenantCluster.named;
+import static io.panal.core.manager.TenantCluster.reference;
+import static io.panal.core.manager.TenantCluster.spec;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.api.UserCalls;
+import io.panal.core.codec.Codec;
+import io.panal.core.codec.Release;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.model.Settings;
+import io.panal.core.model.User;
+import io.panal.core.setting.Access;
+import io.panal.core.setting.Grant;
+import io.panal.core.setting.LabelPlace;
+import io.panal.core.setting.Setting;
+import io.panal.core.setting.ValueType;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
+
+class GrantsTest {
+    private final TenantCluster swarm = new TenantCluster();
+
+    @BeforeEach
+    void addDeployer() {
+        swarm.putUser("ana", "shop", "");
+    }
+
+    private void grant(String words) {
+        swarm.putUser("ana", "shop", "'Features':[%s]".formatted(words.replaceAll("[a-z-]+", "'$0'")));
+    }
+
+    private void assertNeeds(String grants, String spec) {
+        String remedy = "`panal user update ana --grant %s`".formatted(grants);
+        String plain = spec("shop/shop_web", "", "");
+        swarm.deny("ana", swarm.creation(spec), remedy);
+        swarm.deny(
+                "ana",
+                swarm.creation(spec.replace("'TaskTemplate'", "'Mode':{'ReplicatedJob':{}},'TaskTemplate'")),
+                remedy);
+        grant(grants);
+        swarm.accept("ana", swarm.creation(spec));
+        swarm.accept("ana", swarm.update("shop_web", "", plain));
+        grant("");
+        swarm.deny("ana", swarm.update("shop_web", "", spec), remedy);
+        swarm.deny("ana", swarm.update("shop_web", "&rollback=previous", plain), remedy);
+        swarm.deny("ana", swarm.returnToFirstRelease("shop"), remedy);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ",'Hostname':'web-{{.Task.Slot}}'",
+                ",'Env':['A={{.Task.Slot}}']",
+                "},'LogDriver':{'Name':'json-file','Options':{'tag':'{{.Name}}'}"
+            })
+    void aTemplateNeedsItsGrant(String container) {
+        assertNeeds("templates", spec("shop/shop_web", "", container));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Secret", "Config"})
+    void aTemplatedFileNeedsTheGrantWhoeverHasCreatedIt(String kind) {
+        Command file = swarm.command(
+                "POST /%ss/create".formatted(kind.toLowerCase(Locale.ROOT)),
+                "{%s,'Data':'eA==','Templating':{'Name':'golang'}}".formatted(named("shop/shop_a", "")));
+        swarm.deny("ana", file, "--grant templates");
+        assertNeeds(
+                "templates",
+                spec(
+                        "shop/shop_web",
+                        "",
+                        reference(kind, swarm.accept(ADMIN, file).id(), "shop_a")));
+    }
+
+    private static String mount(String labels) {
+        return ",'Mounts':[{'Type':'volume','Source':'shop_db','Target':'/a','VolumeOptions':{'Labels':{'com.docker.stack.namespace':'shop',%s}}}]"
+                .formatted(labels);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            templates          | 'slot':'{{.Task.Slot}}'
+            volume-labels      | 'io.panal.volume.writers':'many'
+            volume-labels,move | 'io.panal.volume.move':'drain'
+            """)
+    void theLabelsOfAVolumeNeedTheirGrants(String grants, String labels) {
+        assertNeeds(grants, spec("shop/shop_web", "", mount(labels)));
+    }
+
+    @Test
+    void escapedBracesAndForeignLabelsArePlain() {
+        swarm.accept(
+                "ana", swarm.creation(spec("shop/shop_web", "", mount("'team':'a'") + ",'Env':['A={{\\'{{\\'}}x}}']")));
+    }
+
+    @Test
+    void aNewLabelIsTheAdministratorsAndNoVolumesLabelIsFree() {
+        assertThat(Setting.label("new", ValueType.TEXT, LabelPlace.SERVICE).access())
+                .isEqualTo(Access.ADMIN);
+        assertThat(Settings.ALL)
+                .filteredOn(label -> label.places().contains(LabelPlace.VOLUME) && label.access() != Access.ADMIN)
+                .isNotEmpty()
+                .allMatch(label -> label.access().grants().contains(Grant.VOLUME_LABELS));
+        // GrantChecks reads the labels of services and volumes only.
+        assertThat(Settings.ALL)
+                .filteredOn(label -> !label.access().grants().isEmpty())
+                .flatMap(Setting::places)
+                .doesNotContain(LabelPlace.SECRET, LabelPlace.CONFIG, LabelPlace.OTHER);
+    }
+
+    @Test
+    void eachCommandOfAVolumeNeedsItsOwnGrant() {
+        Map.of(
+                        "move",
+                        new VolumeRequest.Move("a", FakeCluster.MANAGER, false),
+                        "verify",
+                        new VolumeRequest.Verify("a", "", ""),
+                        "takeover",
+                        new VolumeRequest.TakeOver("a", 1))
+                .forEach((word, request) -> {
+                    var command = new Command.ChangeVolume("shop_db", request);
+                    swarm.deny("ana", command, "--grant " + word);
+                    grant(word);
+                    assertThat(swarm.send("ana", command)).isInstanceOf(Response.Missing.class);
+                });
+    }
+
+    @Test
+    void aNewKeyStaysClosedInASnapshotAndWaitsForOlderNodes() {
+        User stored = Codec.BINARY.read(Codec.BINARY.write(swarm.user("ana")), User.class);
+        assertThat(stored.rights().features()).isEmpty();
+        assertThat(Release.neededBy(stored)).contains("0.3.1");
+    }
+
+    @Test
+    void anEarlierKeyKeepsAndShowsItsRightsThroughAnUpdate() {
+        var tree = (ObjectNode) Codec.JSON.tree(swarm.user("ana"));
+        assertThat(tree.withObject("/Rights/Grants").remove("Features")).isNotNull();
+        User earlier = Codec.BINARY.read(Codec.BINARY.write(Codec.JSON.bind(tree, User.class)), User.class);
+        swarm.accept(
+                ADMIN, new Command.PutUser(earlier, earlier.meta().version().index()));
+        swarm.putUser("ana", "shop", "'Ports':['80']");
+
+        assertThat(UserCalls.shown(swarm.user("ana")).at("/Rights/Grants/Features"))
+                .map(word -> word.asString())
+                .containsExactly("templates", "volume-labels", "move", "verify", "takeover");
+        assertThat(Release.neededBy(swarm.user("ana"))).isEmpty();
+        swarm.accept("ana", swarm.creation(spec("shop/shop_web", "", ",'Hostname':'{{.Task.Slot}}'")));
+    }
+}

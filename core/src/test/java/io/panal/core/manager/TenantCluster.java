@@ -1,0 +1,122 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.api.ApiRequest;
+import io.panal.core.api.ApiResult;
+import io.panal.core.api.ClusterApi;
+import io.panal.core.api.FakeKeys;
+import io.panal.core.api.Query;
+import io.panal.core.api.Standing;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.User;
+import java.util.Optional;
+
+/// A leader that gets the API's requests from several users. Bodies have single quotes.
+final class TenantCluster {
+    static final String ADMIN = "root";
+
+    final FakeCluster cluster = FakeCluster.of(0);
+    private int ids;
+
+    /// @param request the method, the path and the query
+    ApiResult handle(String request, String body) {
+        String[] parts = request.split("[ ?]", 3);
+        return new ClusterApi(() -> "id" + ++ids, new FakeKeys())
+                .handle(
+                        new ApiRequest(
+                                parts[0],
+                                parts[1],
+                                Query.parse(parts.length > 2 ? parts[2] : ""),
+                                body.replace('\'', '"'),
+                                ""),
+                        cluster.view,
+                        new Standing.Manager(FakeCluster.MANAGER, Optional.of(FakeCluster.MANAGER)));
+    }
+
+    Command command(String request, String body) {
+        ApiResult result = handle(request, body);
+        assertThat(result).isInstanceOf(ApiResult.Submit.class);
+        return ((ApiResult.Submit) result).command();
+    }
+
+    Response send(String user, Command command) {
+        if (user.equals(ADMIN)) {
+            return cluster.ask(command);
+        }
+        Command signed = command instanceof Command.CreateService create
+                ? create.withDeployment(create.deployment().orElseThrow().withAuthor(new Deployment.Author(user, true)))
+                : command;
+        return cluster.ask(new Command.OfUser(user(user).id(), signed));
+    }
+
+    Response.Done accept(String user, Command command) {
+        Response response = send(user, command);
+        assertThat(response).isInstanceOf(Response.Done.class);
+        return (Response.Done) response;
+    }
+
+    void deny(String user, Command command, String reason) {
+        assertThat(send(user, command))
+                .isInstanceOfSatisfying(
+                        Response.Denied.class,
+                        denied -> assertThat(denied.why()).contains(reason));
+    }
+
+    User user(String name) {
+        return cluster.view.userNamed(name).orElseThrow();
+    }
+
+    /// Creates or replaces a deployer.
+    Response.Done putUser(String name, String stack, String grants) {
+        String action = cluster.view
+                .userNamed(name)
+                .map(user -> "update?version=" + user.meta().version().index())
+                .orElse("create");
+        return accept(
+                ADMIN,
+                command(
+                        "POST /panal/users/%s/%s".formatted(name, action),
+                        "{'Rights':{'Deploy':['%s'],'Tasks':10,'Grants':{%s}},'Key':{'Fingerprint':'%064x','ExpiresAt':'2999-01-01T00:00:00Z'}}"
+                                .formatted(stack, grants, name.hashCode())));
+    }
+
+    /// @param name the stack, a slash and the full name
+    /// @param labels more labels, each after a comma
+    static String named(String name, String labels) {
+        String[] parts = name.split("/", 2);
+        return "'Name':'%s','Labels':{'%s':'%s'%s}".formatted(parts[1], Deployment.STACK, parts[0], labels);
+    }
+
+    /// @param container more members of the container's spec, each after a comma
+    static String spec(String name, String labels, String container) {
+        return "{%s,'TaskTemplate':{'ContainerSpec':{'Image':'web'%s}}}".formatted(named(name, labels), container);
+    }
+
+    static String reference(String kind, String id, String name) {
+        return ",'%1$ss':[{'%1$sID':'%2$s','%1$sName':'%3$s','File':{'Name':'a','UID':'0','GID':'0','Mode':292}}]"
+                .formatted(kind, id, name);
+    }
+
+    /// Returns the creation of a service as a new release.
+    Command creation(String spec) {
+        return command("POST /services/create?deployment=run" + ++ids, spec);
+    }
+
+    Command update(String name, String query, String spec) {
+        long version =
+                cluster.view.serviceNamed(name).orElseThrow().meta().version().index();
+        return command(
+                "POST /services/%s/update?deployment=run%d&version=%d%s".formatted(name, ++ids, version, query), spec);
+    }
+
+    Command removal(String path) {
+        return command("DELETE " + path, "");
+    }
+
+    Command returnToFirstRelease(String stack) {
+        return new Command.RollBackStack(stack, 1, Deployment.unlisted("run" + ++ids));
+    }
+}
