@@ -1,6 +1,7 @@
 package io.panal.core.access;
 
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Label;
 import io.panal.core.model.RouteLink;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -115,12 +116,36 @@ public final class NameClaims {
 
     /// Returns a warning for each object in a spec that the deployers of another stack control.
     public static List<String> warnings(ServiceSpec spec, View view) {
-        return referencedObjects(spec, view).stream()
-                .filter(object -> isOfOtherDeployers(object, Stacks.of(spec.labels()), view))
-                .map(object -> "service %s uses %s, which belongs to stack %s: the deployers of that stack control it"
-                        .formatted(spec.name(), Stacks.nameOf(object, view), Stacks.of(object, view)))
+        return foreignObjects(spec, view)
+                .map(object -> describeUse(spec, object, view))
                 .distinct()
                 .toList();
+    }
+
+    /// Returns the first of those warnings whose object has a name that fits another stack too.
+    static Optional<String> ambiguityWarning(ServiceSpec spec, View view) {
+        return foreignObjects(spec, view)
+                .filter(object -> Stacks.nameOf(object, view)
+                                .chars()
+                                .filter(letter -> letter == '_')
+                                .count()
+                        > 1)
+                .findFirst()
+                .map(object -> describeUse(spec, object, view)
+                        + ". If you mean that one, give the service the label %s=true"
+                                .formatted(Label.TRUST_DEPLOYERS));
+    }
+
+    private static Stream<Stored<?>> foreignObjects(ServiceSpec spec, View view) {
+        return spec.settings().value(Label.TRUST_DEPLOYERS)
+                ? Stream.empty()
+                : referencedObjects(spec, view).stream()
+                        .filter(object -> isOfOtherDeployers(object, Stacks.of(spec.labels()), view));
+    }
+
+    private static String describeUse(ServiceSpec spec, Stored<?> object, View view) {
+        return "service %s uses %s, which belongs to stack %s: the deployers of that stack control it"
+                .formatted(spec.name(), Stacks.nameOf(object, view), Stacks.of(object, view));
     }
 
     private static List<Stored<?>> referencedObjects(ServiceSpec spec, View view) {

@@ -47,10 +47,11 @@ public final class PrivilegedServices {
     }
 
     /// Returns the warning as a refusal for `docker stack deploy`, which prints no warning about a new service.
+    /// The same holds for the warning about a name that a deployer may have captured.
     public static Optional<String> refusalToCreate(ServiceSpec spec, Optional<Deployment> deployment, View view) {
         boolean hidesWarnings = spec.labels().containsKey(STACK_IMAGE)
                 && deployment.filter(Deployment::isListed).isEmpty();
-        return hidesWarnings ? warning(spec, view) : Optional.empty();
+        return hidesWarnings ? warning(spec, view).or(() -> NameClaims.ambiguityWarning(spec, view)) : Optional.empty();
     }
 
     private static Optional<String> describeGain(ServiceSpec spec, String deployers, View view) {

@@ -14,9 +14,10 @@ import io.panal.core.store.PrunedFile;
 import io.panal.core.store.Table;
 import io.panal.core.store.View;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -134,11 +135,10 @@ public final class Lookup {
 
     /// Returns one match for each stack, because a removal deletes all files of that name from its history.
     private static <T extends Stored<T>> Collection<T> findPruned(Class<T> type, String name, View view) {
+        Comparator<T> byStack = Comparator.comparing(file -> Stacks.of(file, view));
         return PrunedFile.all(type, view)
                 .filter(file -> file.id().value().equals(name)
                         || Stacks.nameOf(file, view).equals(name))
-                .collect(Collectors.toMap(
-                        file -> Stacks.of(file, view), file -> file, (first, _) -> first, TreeMap::new))
-                .values();
+                .collect(Collectors.toCollection(() -> new TreeSet<>(byStack)));
     }
 }

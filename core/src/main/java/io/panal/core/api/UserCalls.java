@@ -10,7 +10,6 @@ import io.panal.core.model.User;
 import io.panal.core.setting.Grant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -71,7 +70,12 @@ public final class UserCalls {
     private static ApiResult put(User user, long version) {
         return new ApiResult.Submit(
                 new Command.PutUser(user, version),
-                done -> ApiResult.Answered.json(200, Map.of("ID", done.id(), "Warnings", done.warnings())));
+                done -> ApiResult.Answered.json(
+                        200,
+                        JsonNodeFactory.instance
+                                .objectNode()
+                                .put("ID", done.id())
+                                .set("Warnings", Codec.JSON.tree(done.warnings()))));
     }
 
     private static User read(Ask ask, Id<User> id, Meta meta, String name) {

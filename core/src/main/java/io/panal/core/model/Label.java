@@ -245,7 +245,8 @@ public interface Label {
     Setting<HostWishes> HOST = label("host", json(HostWishes.class, "{\"ShmSize\":67108864}"), SERVICE)
             .openedAs(Access.LISTED_FIELDS);
     /// With `true`, an administrator accepts what the stack's deployers gain through this
-    /// [privileged service](roles.md#privileged-services). Deployers can neither change nor enter the service.
+    /// [privileged service](roles.md#privileged-services), and that it
+    /// [uses objects](roles.md#names-in-labels) of other deployers. Deployers can neither change nor enter it.
     Setting<Boolean> TRUST_DEPLOYERS =
             label("trust-deployers", BOOLEAN, SERVICE).orElse("false");
     /// What of `io.panal.host` services may use. `panal swarm update --allow` writes it.

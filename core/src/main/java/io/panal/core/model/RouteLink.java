@@ -8,7 +8,7 @@ public enum RouteLink {
     DEFINES,
     /// The names of the auth services in its labels.
     ASKS,
-    /// The names of its auth services and of its dependencies.
+    /// The names of its auth services and of its dependencies. The index also has those of its previous spec.
     NEEDS,
     /// Its name, and its aliases in networks.
     IS_CALLED,

@@ -269,8 +269,14 @@ final class Indexes {
     }
 
     private static List<String> links(Service service) {
-        return Stream.of(RouteLink.values())
-                .flatMap(link -> link.namesOf(service.spec()).map(name -> link(link, name)))
+        // A rollback needs the services of the previous spec again.
+        Stream<String> previous = service.previousSpec().stream()
+                .flatMap(RouteLink.NEEDS::namesOf)
+                .map(name -> link(RouteLink.NEEDS, name));
+        return Stream.concat(
+                        Stream.of(RouteLink.values())
+                                .flatMap(link -> link.namesOf(service.spec()).map(name -> link(link, name))),
+                        previous)
                 .distinct()
                 .toList();
     }

@@ -6,6 +6,7 @@ import static io.panal.core.manager.TenantCluster.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.route.Routes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,8 +62,10 @@ class NameClaimsTest {
     }
 
     @Test
-    void aDependencyThatNeverExistedIsNotCaptured() {
+    void aDependencyThatNeverExistedIsNotCapturedNotEvenForARollback() {
         swarm.accept(ADMIN, swarm.creation(dependent("bank/bank_site")));
+        swarm.deny("ana", swarm.creation(spec("shop/shop_sso_db", "", "")), "dependency");
+        swarm.accept(ADMIN, swarm.update("bank_site", "", spec("bank/bank_site", "", "")));
         swarm.deny("ana", swarm.creation(spec("shop/shop_sso_db", "", "")), "dependency");
     }
 
@@ -76,6 +79,9 @@ class NameClaimsTest {
     @Test
     void aLaterReferenceIsToldWhoseObjectItGets() {
         swarm.accept("ana", swarm.creation(spec("shop/shop_sso_login", "", "")));
+        String ofStockClient =
+                guarded("shop_sso_login").replace("'Labels':{", "'Labels':{'com.docker.stack.image':'web',");
+        assertThat(swarm.send(ADMIN, swarm.creation(ofStockClient))).isInstanceOf(Response.Refused.class);
         assertThat(swarm.accept(ADMIN, swarm.creation(guarded("shop_sso_login")))
                         .warnings())
                 .anyMatch(warning -> warning.contains("shop_sso_login, which belongs to stack shop:"));
