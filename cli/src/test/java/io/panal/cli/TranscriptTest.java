@@ -71,7 +71,7 @@ class TranscriptTest {
     }
 
     private static String withoutOurOptions(String help) {
-        return help.replaceAll("(?m)^ +--(allow list|log-keep|log-keep-size|removed) .*\\n", "");
+        return help.replaceAll("(?m)^ +--(allow list|copy-nodes|log-keep|log-keep-size|removed) .*\\n", "");
     }
 
     /// Replaces the program's name, but not in messages from the daemon.

@@ -148,6 +148,66 @@ class StandbysTest {
     }
 
     @Test
+    void aStandbyLeavesANodeThatTheSwarmNoLongerAllows() {
+        deploy(MANUAL);
+        SimulatedMachine first = standby();
+        panal(0, "swarm update --copy-nodes node.labels.data==true");
+        pass(5);
+        assertThat(copies()).isZero();
+        assertThat(problems()).contains("io.panal.volume.copy-nodes allows no second node");
+
+        panal(0, "node update --label-add data=true " + name(first));
+        pass(30);
+        assertThat(standby()).isEqualTo(first);
+        assertThat(copies()).isOne();
+        assertThat(user.problems()).isEmpty();
+
+        panal(0, "node update --label-rm data " + name(first));
+        pass(5);
+        assertThat(copies()).isZero();
+        assertThat(panal(1, "swarm update --copy-nodes node.hostname==a")).contains("node.labels");
+        assertThat(client.panal("swarm", "update", "--copy-nodes", "")).isZero();
+        pass(30);
+        assertThat(copies()).isOne();
+    }
+
+    @Test
+    void aVolumeNarrowsTheSwarmsNodesAndCannotWidenThem() {
+        assertThat(deploy(MANUAL + ",io.panal.volume.copy-nodes=node.labels.data==true"))
+                .contains("gets no standby");
+        assertThat(copies()).isZero();
+        panal(0, "swarm update --copy-nodes node.role==manager");
+        deploy(MANUAL + ",io.panal.volume.copy-nodes=node.role==worker");
+        pass(30);
+        assertThat(copies()).isZero();
+    }
+
+    @Test
+    void aForbiddenStandbyStaysWhileItIsTheOnlyCopy() {
+        deploy(MANUAL);
+        swarm.crash(user.ownerOf("rows"));
+        pass(60);
+        panal(0, "swarm update --copy-nodes node.role==manager");
+        pass(60);
+        panal(0, "volume takeover -f rows");
+    }
+
+    @Test
+    void aDrainCopiesToNoForbiddenNode() {
+        panal(0, "swarm update --copy-nodes node.role==manager");
+        deploy("rows,io.panal.volume.move=drain");
+        SimulatedMachine owner = user.ownerOf("rows");
+        int _ = client.panal("node", "update", "--availability", "drain", name(owner));
+        pass(120);
+        assertThat(user.ownerOf("rows")).isEqualTo(owner);
+        assertThat(problems()).contains("io.panal.volume.copy-nodes allows no node");
+
+        panal(0, "swarm update --copy-nodes node.role==worker");
+        pass(120);
+        assertThat(user.ownerOf("rows")).isNotEqualTo(owner);
+    }
+
+    @Test
     void nothingTakesOverForAStoppedService() {
         deploy(AUTO);
         panal(0, "service scale db=0");

@@ -53,6 +53,7 @@ public final class AddressCommands {
             --constraint list   Only nodes that meet this placement constraint may hold it
             -d, --detach   Exit at once instead of waiting until a node holds it
             --hook string   Secret that describes the request by which a new holder tells a cloud provider
+            --hook-on-workers   Let workers hold it too, and so give them the hook's secret
             """;
 
     private AddressCommands() {}
@@ -111,7 +112,13 @@ public final class AddressCommands {
         session.engine()
                 .post(
                         RequestPath.of(Operation.ADDRESS_CREATE, address),
-                        Map.of("Constraints", arguments.all("constraint"), "Hook", arguments.text("hook")));
+                        Map.of(
+                                "Constraints",
+                                arguments.all("constraint"),
+                                "Hook",
+                                arguments.text("hook"),
+                                "HookOnWorkers",
+                                arguments.isOn("hook-on-workers")));
         session.out().println(address);
         if (!arguments.isOn("detach")) {
             JsonObject held = await(address, session);

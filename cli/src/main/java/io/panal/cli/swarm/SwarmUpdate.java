@@ -23,6 +23,7 @@ final class SwarmUpdate implements Subcommand.Action {
             --allow list   Rights that services may have
             --autolock   Change manager autolocking setting (true|false)
             """ + Settings.OPTIONS + """
+            --copy-nodes list   Nodes that may get standbys
             --log-keep string   Age of removed tasks' logs (7d)
             --log-keep-size string   Their size on each node (1g)
             """ + Settings.RAFT_OPTIONS,
@@ -49,6 +50,11 @@ final class SwarmUpdate implements Subcommand.Action {
         Settings.apply(arguments, swarm.tree("Spec"));
         if (arguments.has("allow")) {
             swarm.tree("Spec").make("Labels").put(Label.ALLOW.key(), String.join(",", arguments.all("allow")));
+        }
+        if (arguments.has("copy-nodes")) {
+            swarm.tree("Spec")
+                    .make("Labels")
+                    .put(Label.VOLUME_COPY_NODES.key(), String.join(",", arguments.all("copy-nodes")));
         }
         if (arguments.has("log-keep")) {
             swarm.tree("Spec").make("Labels").put(Label.LOG_KEEP.key(), arguments.text("log-keep"));

@@ -179,7 +179,8 @@ public record Deployer(User user, View view) {
                                 1)
                         .stream()
                         .flatMap(use -> refusalOfVolume(use, unclaimed).stream())
-                        .findFirst());
+                        .findFirst())
+                .or(() -> new VolumeRights(this).refusal(id, spec));
     }
 
     public Optional<String> refusalOfSize(Object spec) {

@@ -141,6 +141,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
         }
         return AllowedFields.forbidden(labels)
                 .map(deployer::onlyAdministrators)
+                .or(() -> new VolumeRights(deployer).refusalOfCopy(name))
                 .or(() -> Settings.of(labels, LabelPlace.VOLUME)
                         .find(Label.BACKUP_TO)
                         .flatMap(this::repository));

@@ -98,6 +98,9 @@ final class AddressProblems {
     private List<Problem> problems(Observation seen) {
         var object = new Problem.Subject("address", address.address(), address.address());
         List<Problem> found = new ArrayList<>();
+        if (address.exposesHook()) {
+            found.add(Problem.of(object, describeExposedHook(seen)));
+        }
         for (Fault fault : faults()) {
             Instant since = fault.witnesses().stream()
                     .map(node -> node.meta().updatedAt())
@@ -110,6 +113,22 @@ final class AddressProblems {
             }
         }
         return found;
+    }
+
+    /// Describes an address of release 0.3.0. An upgrade keeps its candidates, because it might lose its holder.
+    private Condition describeExposedHook(Observation seen) {
+        List<Node> workers =
+                candidates.stream().filter(node -> !node.isManager()).toList();
+        return new Condition(
+                Kind.NETWORKS,
+                "hook",
+                workers.isEmpty() ? Condition.Severity.NOTE : Condition.Severity.WARNING,
+                seen.dated(cluster.meta().updatedAt()),
+                "address %s: workers get its hook's secret%s"
+                        .formatted(
+                                address.address(),
+                                workers.isEmpty() ? " if they become candidates" : ": " + names(workers)),
+                "remove the address, and add it again: with a new token for managers only, or with --hook-on-workers");
     }
 
     private List<Fault> faults() {

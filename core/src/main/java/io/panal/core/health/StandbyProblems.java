@@ -1,6 +1,7 @@
 package io.panal.core.health;
 
 import io.panal.core.fence.Fences;
+import io.panal.core.manager.scheduler.CopyNodes;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.volumes.Takeovers;
 import io.panal.core.model.Condition;
@@ -11,6 +12,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Standby;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
 import io.panal.core.text.Durations;
 import io.panal.core.text.Sizes;
@@ -145,6 +147,21 @@ final class StandbyProblems {
         }
         boolean isSuited = Destinations.forStandby(group.group(), node -> !node.equals(group.owner()), seen.view())
                 .isPresent();
+        CopyNodes allowed = CopyNodes.of(group.volumes(), seen.view());
+        boolean isAllowed = Destinations.forStandby(
+                        group.group(),
+                        node -> !node.equals(group.owner()) && allowed.allows(node, seen.view()),
+                        seen.view())
+                .isPresent();
+        if (isSuited && !isAllowed) {
+            return Optional.of(
+                    warning(
+                            "standby",
+                            group.origin().meta().updatedAt(),
+                            "is missing: %s allows no second node that suits its services"
+                                    .formatted(Label.VOLUME_COPY_NODES),
+                            "start or label such a node, or change that label on the volume or with `panal swarm update --copy-nodes`"));
+        }
         Optional<String> lack =
                 isSuited ? Optional.empty() : Destinations.hostObstacleElsewhere(group.group(), seen.view());
         if (lack.isPresent()) {
@@ -249,6 +266,16 @@ final class StandbyProblems {
     }
 
     private Optional<Condition> unfenced() {
+        if (!group.isAutomatic()
+                && group.volumes().stream()
+                        .anyMatch(volume -> VolumeSettings.of(volume).takesOverByItself())) {
+            return Optional.of(warning(
+                    "fence",
+                    group.origin().meta().updatedAt(),
+                    "would not take over by itself: a service ties it to another stack's volume, which lacks %s=auto"
+                            .formatted(Label.VOLUME_TAKEOVER),
+                    "an administrator can give that volume the label, or mount the two in separate services"));
+        }
         if (!group.isAutomatic()
                 || group.group().services().stream()
                         .allMatch(service -> service.spec().isFenced())) {

@@ -167,6 +167,11 @@ public interface Label {
     /// Keeps a [standby copy](standby.md) on a second node, and renews it at this interval.
     Setting<Duration> VOLUME_STANDBY =
             label("volume.standby", delay(5, "60s"), VOLUME).visible().openedAs(Access.VOLUME_LABEL);
+    /// Limits the nodes that [get a copy unasked](standby.md#choose-the-nodes): as a standby, at a drain, or for
+    /// the check of a backup. A node must meet all constraints of the swarm and of the volume.
+    /// `panal swarm update --copy-nodes` writes the swarm's.
+    Setting<List<String>> VOLUME_COPY_NODES = label("volume.copy-nodes", VolumeSettings.NODE_CONSTRAINTS, VOLUME, SWARM)
+            .openedAs(Access.VOLUME_LABEL);
     /// With `auto`, the standby [takes over](standby.md#take-over) by itself when the volume's node is lost. The
     /// services that mount the volume are then fenced.
     Setting<Takeover> VOLUME_TAKEOVER = label("volume.takeover", oneOf(Takeover.values()), VOLUME)
@@ -222,6 +227,10 @@ public interface Label {
     /// that its constraints exclude. That worker then gets its secrets and its backups.
     Setting<Boolean> BACKUP_CHECK_ANYWHERE =
             label("backup.check-anywhere", BOOLEAN, SERVICE).orElse("false").openedAs(Access.OWN_PLACEMENT);
+    /// With `true`, the [check of a backup](backups.md#checks) may run this service beside the code of a deployer
+    /// who may not change it. That deployer can then use whatever the service offers when it starts without data.
+    Setting<Boolean> BACKUP_CHECK_WITH_DEPLOYERS =
+            label("backup.check-with-deployers", BOOLEAN, SERVICE).orElse("false");
     /// The services that must reach a condition before a task starts. `panal stack deploy` writes it from
     /// `depends_on`.
     Setting<Dependencies> DEPENDS_ON = label(

@@ -323,16 +323,24 @@ public record Volume(
     }
 
     /// @param command the command for `sh -c` in the service's container; empty for its health check
-    /// @param revisions the services that may run the command, as they were when it was judged
+    /// @param revisions the services that may run on the restored volumes, as they were when it was judged
     /// @param partners the services that those need, in the order of their start; only for the run's origin
-    public record Check(String snapshot, String command, List<Id<Revision>> revisions, List<Id<Revision>> partners) {
+    /// @param gaps why services were left out; only a message, which older releases may ignore
+    public record Check(
+            String snapshot,
+            String command,
+            List<Id<Revision>> revisions,
+            List<Id<Revision>> partners,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> gaps) {
         public Check {
+            gaps = List.copyOf(gaps);
             partners = List.copyOf(partners);
             revisions = List.copyOf(revisions);
         }
 
         public boolean admits(Service service) {
-            return command.isEmpty() || revisions.contains(service.revision());
+            // Release 0.2.0 stored no revisions.
+            return (command.isEmpty() && revisions.isEmpty()) || revisions.contains(service.revision());
         }
     }
 

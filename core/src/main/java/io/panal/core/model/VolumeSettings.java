@@ -21,6 +21,13 @@ public record VolumeSettings(Settings settings) {
             .list()
             .map(VolumeSettings::retention);
 
+    /// Takes only what managers set, because a node chooses its host name and its engine's labels itself.
+    static final ValueType<List<String>> NODE_CONSTRAINTS = ValueType.text(
+                    "a constraint on node.role, node.id or node.labels",
+                    "node.labels.data==true",
+                    "node\\.role *[=!]= *(manager|worker)|node\\.(id|labels\\.[\\w.-]+) *[=!]= *[\\w.:/-]+")
+            .list();
+
     /// How a backup becomes consistent.
     public enum Method {
         PAUSE,

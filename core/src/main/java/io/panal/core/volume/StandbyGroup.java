@@ -1,5 +1,7 @@
 package io.panal.core.volume;
 
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
@@ -14,6 +16,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -94,8 +97,35 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return volumes.stream().anyMatch(volume -> volume.runningRound().isPresent());
     }
 
+    /// Returns whether the leader may fail over. A deployer's label cannot accept that loss for another stack.
     public boolean isAutomatic() {
-        return volumes.stream().anyMatch(volume -> VolumeSettings.of(volume).takesOverByItself());
+        Set<String> consenting = volumes.stream()
+                .filter(volume -> VolumeSettings.of(volume).takesOverByItself())
+                .map(StandbyGroup::stackOf)
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (consenting.isEmpty() || volumes.stream().map(StandbyGroup::stackOf).allMatch(consenting::contains)) {
+            return !consenting.isEmpty();
+        }
+        // Only an administrator can have given a deployer's service a volume from outside its stack.
+        Set<String> entrusted = group.services().stream()
+                .filter(service -> service.isConfined()
+                        && consenting.contains(service.spec().labels().getOrDefault(Deployment.STACK, "")))
+                .flatMap(service -> service.spec().mounts().stream())
+                .map(ContainerSpec.Mount::source)
+                .collect(Collectors.toCollection(TreeSet::new));
+        boolean allConsent = volumes.stream()
+                .allMatch(volume -> consenting.contains(stackOf(volume)) || entrusted.contains(volume.name()));
+        return allConsent || !consenting.stream().allMatch(this::hasDeployersService);
+    }
+
+    private boolean hasDeployersService(String stack) {
+        return group.services().stream()
+                .anyMatch(service -> service.isConfined()
+                        && stack.equals(service.spec().labels().get(Deployment.STACK)));
+    }
+
+    private static String stackOf(Volume volume) {
+        return volume.labels().getOrDefault(Deployment.STACK, "");
     }
 
     /// Returns the longest period whose writes an automatic failover may discard.

@@ -3,6 +3,7 @@ package io.panal.core.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.AddressOrder;
+import io.panal.core.codec.Codec;
 import io.panal.core.codec.Release;
 import io.panal.core.health.AddressStatus;
 import io.panal.core.health.Observation;
@@ -10,12 +11,15 @@ import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.AddressReport;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Secret;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -53,13 +57,18 @@ class MovingAddressesTest {
     }
 
     private Response add(String address, String hook) {
+        return add(address, hook, !hook.isEmpty());
+    }
+
+    private Response add(String address, String hook, boolean hookOnWorkers) {
         if (!hook.isEmpty()) {
             String data = Base64.getEncoder().encodeToString(hook.getBytes(StandardCharsets.UTF_8));
             cluster.ask(new Command.CreateSecret(
                     new Id<>("s"), new Secret.SecretSpec("hook", Map.of(), data, Optional.empty(), Optional.empty())));
         }
         return cluster.ask(new Command.AddAddress(
-                new MovingAddress(address, List.of("node.id!=node2"), hook.isEmpty() ? "" : "hook", 0), List.of()));
+                new MovingAddress(address, List.of("node.id!=node2"), hook.isEmpty() ? "" : "hook", 0, hookOnWorkers),
+                List.of()));
     }
 
     private List<AddressOrder> orders(int node) {
@@ -127,6 +136,55 @@ class MovingAddressesTest {
                         "to=host-node0 reason=it had no known holder",
                         "from=host-node0 to=host-node1 reason=its holder gave it up",
                         "from=host-node1 to=host-node0 reason=its holder no longer announced it");
+    }
+
+    @Test
+    void aHookGoesToManagersOnlyUnlessWorkersAreAllowed() {
+        add(ADDRESS, "https://a.test/token", false);
+        assertThat(orders(0).getFirst().hook()).isPresent();
+        assertThat(orders(1)).isEmpty();
+
+        assignRole(Node.Role.MANAGER);
+        assertThat(orders(1).getFirst().hook()).isPresent();
+
+        assignRole(Node.Role.WORKER);
+        assertThat(orders(1)).isEmpty();
+    }
+
+    private void assignRole(Node.Role role) {
+        Node node = cluster.view.nodes().require(new Id<>("node1"));
+        var spec = new Node.NodeSpec(node.spec().name(), Map.of(), role, Node.Availability.ACTIVE);
+        assertThat(cluster.ask(
+                        new Command.UpdateNode(node.id(), node.meta().version().index(), spec)))
+                .isInstanceOf(Response.Done.class);
+    }
+
+    @Test
+    void anAddressOfThePreviousReleaseKeepsItsWorkersAndIsAProblem() {
+        add(ADDRESS, "https://a.test/token", true);
+        assertThat(causesAfter(0)).isEmpty();
+        MovingAddress stored = Codec.JSON.read(
+                "{\"Address\":\"%s\",\"Hook\":\"hook\",\"RouterId\":211}"
+                        .formatted(ADDRESS)
+                        .getBytes(StandardCharsets.UTF_8),
+                MovingAddress.class);
+        Change change = new Change.Put(cluster.view.cluster().orElseThrow().withMovingAddresses(List.of(stored)));
+        cluster.view = cluster.view.after(new Batch(cluster.now, List.of(change)));
+
+        assertThat(AddressStatus.all(cluster.view).getFirst().candidates()).hasSize(3);
+        assertThat(causesAfter(0)).singleElement().asString().contains("workers get its hook's secret: host-node1");
+    }
+
+    @Test
+    void aStacksSecretIsNoHookBecauseDeployersCouldMountIt() {
+        cluster.ask(new Command.CreateSecret(
+                new Id<>("s"),
+                new Secret.SecretSpec(
+                        "hook", Map.of(Deployment.STACK, "shop"), "eA==", Optional.empty(), Optional.empty())));
+        assertThat(cluster.ask(new Command.AddAddress(
+                                new MovingAddress(ADDRESS, List.of(), "hook", 0, false), List.of()))
+                        .toString())
+                .contains("belongs to a stack");
     }
 
     @Test

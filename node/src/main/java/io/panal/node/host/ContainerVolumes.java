@@ -7,6 +7,7 @@ import io.panal.containers.specification.KnownMounts;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.access.Stacks;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.volume.DerivedNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -97,6 +98,12 @@ public final class ContainerVolumes {
         Map<String, String> labels = mount.volumeOptions()
                 .map(ContainerSpec.Mount.VolumeOptions::labels)
                 .orElse(Map.of());
+        // A copy keeps the stack's label, and an older leader may have admitted its name.
+        if (!Stacks.of(labels).isEmpty() && DerivedNames.isCopy(mount.source())) {
+            throw ContainersException.invalid(
+                    "volume %s is a copy that a move or restore has left: only an administrator's service may mount it"
+                            .formatted(mount.source()));
+        }
         var wish = Volumes.Wish.of(mount.source(), mount.volumeOptions());
         if (Volumes.isName(mount.source())
                 && !Stacks.of(labels).isEmpty()

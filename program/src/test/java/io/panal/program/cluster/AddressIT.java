@@ -356,7 +356,9 @@ class AddressIT {
                     """.formatted(
                             place.host(), provider.getAddress().getPort()));
             panal("secret create cloud " + file).must();
+            assertThat(panal("address add --hook-on-workers " + routed).said()).contains("needs --hook");
             panal("address add -d --hook cloud " + routed + ON_EDGES).must();
+            assertThat(panal("address ls --format {{.Constraints}}").must()).contains("node.role==manager");
             Eventually.asserted(() ->
                     assertThat(listed()).contains("the hook is not accepted: its server answers with status 403"));
             status.set(201);

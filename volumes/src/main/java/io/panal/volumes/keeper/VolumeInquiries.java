@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.model.Volume;
 import io.panal.core.text.Printable;
+import io.panal.core.volume.DerivedNames;
 import io.panal.kernel.system.FileTrees;
 import io.panal.volumes.backup.Backup;
 import io.panal.volumes.backup.Repository;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Answers what only this node knows about a volume: its local copies, and its snapshots if the repository is a
 /// directory.
@@ -27,8 +27,6 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, Carrier carri
 
     /// The newest backups that fit into one message.
     private static final int MOST = 2000;
-
-    private static final Pattern SET_ASIDE = Pattern.compile("\\.(moved|replaced)-(\\d{8}-\\d{6})x*");
 
     /// What a manager asks.
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
@@ -92,7 +90,8 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, Carrier carri
     private List<Copy> copies(String volume) throws IOException {
         List<Copy> copies = new ArrayList<>();
         for (String name : VolumeCopies.names(volumes.root())) {
-            Matcher aside = SET_ASIDE.matcher(name.startsWith(volume) ? name.substring(volume.length()) : "");
+            Matcher aside =
+                    DerivedNames.COPY_SUFFIX.matcher(name.startsWith(volume) ? name.substring(volume.length()) : "");
             boolean isAside = aside.matches();
             if ((isAside || name.equals(volume)) && VolumeCopies.content(volumes, name) == Volume.Content.FILLED) {
                 Path data = VolumeCopies.data(volumes, name);

@@ -1,5 +1,6 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.access.Stacks;
 import io.panal.core.manager.addresses.AddressCandidates;
 import io.panal.core.manager.addresses.HookTemplate;
 import io.panal.core.manager.addresses.IpAddresses;
@@ -71,6 +72,9 @@ public final class AddressControl {
     }
 
     private static Optional<String> wrongSettings(MovingAddress requested, View view) {
+        if (requested.hookOnWorkers() && requested.hook().isEmpty()) {
+            return Optional.of("--hook-on-workers needs --hook");
+        }
         if (view.movingAddresses().size() >= MovingAddress.COUNT_MAX) {
             return Optional.of("a swarm has at most %d moving addresses".formatted(MovingAddress.COUNT_MAX));
         }
@@ -96,6 +100,11 @@ public final class AddressControl {
             return Optional.of(
                     "the hook's secret does not exist: create it with `docker secret create NAME FILE`, and give its name");
         }
+        if (!secret.get().isOfDeployer() && !Stacks.of(secret.get(), view).isEmpty()) {
+            return Optional.of(
+                    "secret %s belongs to a stack, whose deployers could read it: create one with `docker secret create NAME FILE`"
+                            .formatted(name));
+        }
         return secret.get().isOfDeployer()
                 ? Optional.of("secret %s is a deployer's: create the hook's secret yourself".formatted(name))
                 : HookTemplate.of(secret.get())
@@ -120,15 +129,18 @@ public final class AddressControl {
                             .formatted(requested.address(), known));
         }
         return AddressCandidates.of(requested, view).stream().allMatch(Node::isDown)
-                ? Optional.of("no node can hold %s: each one in its subnet is down, is drained, or fails a constraint%s"
-                        .formatted(
-                                requested.address(),
-                                requested.hook().isEmpty() ? "" : ", or lacks a label that the hook names"))
+                ? Optional.of(
+                        "no node can hold %s: each one in its subnet is down, is drained, or fails a constraint%s"
+                                .formatted(
+                                        requested.address(),
+                                        requested.hook().isEmpty()
+                                                ? ""
+                                                : ", or lacks a label that the hook names. Workers count only with --hook-on-workers"))
                 : Optional.empty();
     }
 
     static Response add(Command.AddAddress command, Turn turn) {
-        MovingAddress requested = command.address();
+        MovingAddress requested = command.address().withProtectedHook();
         Optional<Response> refusal = refusal(requested, turn.view());
         if (refusal.isPresent()) {
             return refusal.get();
@@ -139,7 +151,7 @@ public final class AddressControl {
                 .filter(id -> all.stream().noneMatch(known -> known.routerId() == id))
                 .min(Comparator.comparing(command.foreignRouterIds()::contains))
                 .orElseThrow();
-        all.add(new MovingAddress(requested.address(), requested.constraints(), requested.hook(), routerId));
+        all.add(requested.withRouterId(routerId));
         return store(all, turn);
     }
 

@@ -2,7 +2,9 @@ package io.panal.core.manager.control;
 
 import io.panal.core.codec.Release;
 import io.panal.core.fence.Fences;
+import io.panal.core.manager.scheduler.CopyNodes;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.ServiceSpec;
@@ -10,7 +12,9 @@ import io.panal.core.model.TraefikFiles;
 import io.panal.core.setting.Setting;
 import io.panal.core.store.View;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Refuses commands that some nodes of the swarm are too old to understand.
 public final class MixedReleases {
@@ -26,7 +30,7 @@ public final class MixedReleases {
     /// @param command or any other value for the log or the orders
     /// @return empty if all nodes can read it
     public static Optional<Response> refusal(Object command, View view) {
-        return Release.neededBy(command)
+        return (limitsCopyNodes(command) ? Optional.of(CopyNodes.RELEASE) : Release.neededBy(command))
                 .or(() -> spec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
                 .or(() -> spec(command).filter(MixedReleases::hasNewLabel).map(_ -> Fences.RELEASE))
                 .or(() -> namesTraefikFiles(command, view) ? Optional.of(TraefikFiles.RELEASE) : Optional.empty())
@@ -56,6 +60,14 @@ public final class MixedReleases {
             case Command.OfUser wrapped -> spec(wrapped.command());
             default -> Optional.empty();
         };
+    }
+
+    private static boolean limitsCopyNodes(Object command) {
+        Stream<Map<String, String>> labels = command instanceof Command.UpdateCluster update
+                ? Stream.of(update.spec().labels())
+                : spec(command).stream().flatMap(spec -> spec.mounts().stream()).map(ContainerSpec.Mount::volumeLabels);
+        return labels.anyMatch(
+                map -> !map.getOrDefault(Label.VOLUME_COPY_NODES.key(), "").isEmpty());
     }
 
     private static boolean hasNewLabel(ServiceSpec spec) {

@@ -1,6 +1,7 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.manager.scheduler.CopyNodes;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.Transfers;
@@ -145,6 +146,23 @@ final class StandbyChecks {
                                         Label.VOLUME_TAKEOVER,
                                         managers,
                                         view.nodes().size() < LEAST_MANAGERS ? "add a node and " : ""));
+    }
+
+    /// Warns if the operator's choice of nodes leaves a service's volumes without a standby.
+    static Optional<String> warnOfCopyNodes(Service service, View view) {
+        List<VolumeUse> uses = uses(service);
+        if (uses.isEmpty()) {
+            return Optional.empty();
+        }
+        CopyNodes allowed = CopyNodes.ofLabels(uses.stream().map(VolumeUse::labels), view);
+        String name = uses.getFirst().name();
+        Optional<Id<Node>> owner = view.volumeNamed(name).flatMap(Volume::owner);
+        boolean hasNode = view.nodes().all().stream()
+                .anyMatch(node -> allowed.allows(node) && !owner.equals(Optional.of(node.id())));
+        return hasNode || allowed.constraints().isEmpty()
+                ? Optional.empty()
+                : Optional.of("volume %s gets no standby until %s allows a second node"
+                        .formatted(name, Label.VOLUME_COPY_NODES));
     }
 
     /// What a standby will not do although the user may expect it.

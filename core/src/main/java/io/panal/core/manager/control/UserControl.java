@@ -114,7 +114,8 @@ final class UserControl {
             case Command.ChangeVolume(String name, VolumeRequest request)
             when isForDeployers(request) ->
                 grants.refusal(operationOf(request))
-                        .or(() -> view.volumeNamed(name).flatMap(deployer::refusalToUse));
+                        .or(() -> view.volumeNamed(name).flatMap(deployer::refusalToUse))
+                        .or(() -> VolumeControl.refusalOfReach(name, request, deployer));
             case Command _ -> Optional.of("only an administrator may do this");
         };
     }

@@ -1,5 +1,6 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.access.Stacks;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.ContainerSpec;
@@ -14,6 +15,7 @@ import io.panal.core.store.View;
 import io.panal.core.volume.RollbackChecks;
 import io.panal.core.volume.UncarriedVolumes;
 import io.panal.core.volume.UnclaimedVolumes;
+import io.panal.core.volume.VolumeReach;
 import io.panal.core.volume.VolumeWaits;
 import io.panal.core.volume.VolumeWriters;
 import java.util.ArrayList;
@@ -101,6 +103,8 @@ final class VolumeChecks {
         List<String> warnings = new ArrayList<>(StandbyChecks.warnings(service));
         LabelChecks.conflicts(service, view).stream().limit(1).forEach(conflict -> warnings.add(conflict.message()));
         VolumeWriters.warning(service, view).ifPresent(warnings::add);
+        StandbyChecks.warnOfCopyNodes(service, view).ifPresent(warnings::add);
+        warnOfTiedStacks(service, view).ifPresent(warnings::add);
         view.services().find(service.id()).ifPresent(previous -> warnings.addAll(partings(previous, service, view)));
         boolean isStartFirst = service.spec()
                 .updateConfig()
@@ -137,6 +141,32 @@ final class VolumeChecks {
             }
         }
         return warnings;
+    }
+
+    /// Warns an administrator whose service ties the volumes of a deployer's service to those of another stack.
+    private static Optional<String> warnOfTiedStacks(Service service, View view) {
+        if (service.isConfined()) {
+            return Optional.empty();
+        }
+        List<String> mounted = VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
+                .filter(use -> use.isPinned() || use.mayFollow())
+                .map(VolumeUse::name)
+                .toList();
+        List<Service> tied = VolumeReach.ofMounts(mounted, view).services(view);
+        boolean joinsStacks = Stream.concat(Stream.of(service), tied.stream())
+                        .map(other -> Stacks.of(other, view))
+                        .distinct()
+                        .count()
+                > 1;
+        if (mounted.size() < 2 || !joinsStacks) {
+            return Optional.empty();
+        }
+        return tied.stream()
+                .filter(Service::isConfined)
+                .findFirst()
+                .map(other ->
+                        "service %s ties its volumes to those of %s, which a deployer has written: they share one node and one standby, and only an administrator can move them. To avoid that, run one service for each stack"
+                                .formatted(service.spec().name(), other.spec().name()));
     }
 
     /// The data that a service no longer finds where it was.

@@ -1,12 +1,15 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.access.Deployer;
 import io.panal.core.access.Stacks;
+import io.panal.core.access.VolumeRights;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.manager.volumes.Takeovers;
 import io.panal.core.manager.volumes.Transfers;
+import io.panal.core.manager.volumes.TrialServices;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -21,6 +24,7 @@ import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.UncarriedVolumes;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeReach;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +62,25 @@ final class VolumeControl {
                         : new Response.Conflict("the node has not reported volume %s yet".formatted(volume.name()));
             case VolumeRequest.Remove _ -> remove(volume, turn);
         };
+    }
+
+    /// Returns why a deployer may not touch all that a request reaches; empty if it may.
+    static Optional<String> refusalOfReach(String name, VolumeRequest request, Deployer deployer) {
+        View view = deployer.view();
+        var rights = new VolumeRights(deployer);
+        return view.volumeNamed(name).flatMap(volume -> switch (request) {
+            case VolumeRequest.Move _ -> rights.refusal(volume, VolumeReach.ofMove(VolumeClaims.group(name, view)));
+            case VolumeRequest.TakeOver _ -> rights.refusal(volume, VolumeReach.ofFailover(volume, view));
+            case VolumeRequest.BackUp _ -> rights.refusal(volume, VolumeReach.ofBackup(volume, view));
+            case VolumeRequest.Cancel _ -> rights.refusal(volume, VolumeReach.ofCancel(volume, view));
+            case VolumeRequest.Remove _ -> rights.refusal(volume, new VolumeReach(List.of(name)));
+            case VolumeRequest.Verify verify ->
+                rights.refusal(volume, VolumeReach.ofCheck(volume, view))
+                        .or(() -> rights.refusalToStart(TrialServices.choose(volume, verify.command(), view)
+                                .all()));
+            case VolumeRequest.Restore _, VolumeRequest.Adopt _, VolumeRequest.Forget _, VolumeRequest.Carried _ ->
+                Optional.of("only an administrator may do this");
+        });
     }
 
     private static Volume named(String name, Turn turn) {

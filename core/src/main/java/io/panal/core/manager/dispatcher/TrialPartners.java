@@ -3,6 +3,7 @@ package io.panal.core.manager.dispatcher;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.manager.allocator.Attachments;
+import io.panal.core.manager.scheduler.CopyNodes;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
@@ -64,6 +65,14 @@ final class TrialPartners {
             return;
         }
         Task task = task(service, 1, node, view);
+        List<Volume> elsewhere = VolumeClaims.of(task, view).stream()
+                .filter(volume -> !volume.isOwnedBy(node))
+                .toList();
+        if (!elsewhere.isEmpty() && !CopyNodes.of(elsewhere, view).allows(node, view)) {
+            gaps.add(
+                    "%s did not run, because %s keeps its data off this node".formatted(name, Label.VOLUME_COPY_NODES));
+            return;
+        }
         Optional<Assignment> order = Orders.assignment(task, TaskState.RUNNING, common);
         long characters = order.stream()
                 .flatMap(found -> found.files().values().stream())

@@ -146,7 +146,7 @@ final class VolumeOrders {
                 check.command(),
                 new VolumeOrder.Trial(writers, volume.name(), load(volume.name(), view), true),
                 partners.admitted(),
-                partners.gaps());
+                Stream.concat(check.gaps().stream(), partners.gaps().stream()).toList());
     }
 
     private static VolumeOrder.Backup backup(Volume volume, Volume.Run run, View view) {

@@ -5,6 +5,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Rebalance;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
 import io.panal.core.store.Load;
 import io.panal.core.store.Reservation;
 import io.panal.core.store.View;
@@ -46,6 +47,7 @@ public final class Balance {
         private final Need need;
         private final NodeSuitability suitability;
         private final List<String> labels;
+        private final CopyNodes copyNodes;
         /// Even numbers of tasks are not worth a copy of a volume.
         private final boolean hasVolumes;
         private final Map<Id<Node>, Deque<Task>> movable = new TreeMap<>();
@@ -56,8 +58,11 @@ public final class Balance {
         Layout(Service service, List<Task> tasks) {
             need = Need.of(view.revisions().require(service.revision()));
             suitability = new NodeSuitability(view, need);
-            hasVolumes =
-                    tasks.stream().anyMatch(task -> !VolumeClaims.of(task, view).isEmpty());
+            List<Volume> volumes = tasks.stream()
+                    .flatMap(task -> VolumeClaims.of(task, view).stream())
+                    .toList();
+            hasVolumes = !volumes.isEmpty();
+            copyNodes = hasVolumes ? CopyNodes.of(volumes, view) : new CopyNodes(List.of());
             labels = Spread.labels(need.revision().spec());
             tasks.forEach(task -> movable.computeIfAbsent(task.nodeId().orElseThrow(), _ -> new ArrayDeque<>())
                     .add(task));
@@ -93,6 +98,7 @@ public final class Balance {
 
         boolean canTake(Node node) {
             return !node.isImpaired()
+                    && copyNodes.allows(node)
                     && suitability.hostObstacle(node).isEmpty()
                     && new Candidate(node, load(node.id()), 0, replicas(node, labels.size()))
                             .refusal(need)

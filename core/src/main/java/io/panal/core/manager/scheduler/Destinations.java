@@ -93,6 +93,12 @@ public final class Destinations {
         return among(view.nodes().all(), group, avoided, view);
     }
 
+    /// Returns the best node for a move that the leader starts by itself, among the [CopyNodes].
+    public static Optional<Node> forEvacuation(VolumeClaims.Group group, String avoided, View view) {
+        CopyNodes allowed = CopyNodes.of(group.volumes(view), view);
+        return among(view.nodes().all().stream().filter(allowed::allows).toList(), group, avoided, view);
+    }
+
     /// The best node for a group's standby: one that has few volumes and standbys, and runs few tasks.
     ///
     /// @return empty if no admitted node suits all its services

@@ -1,5 +1,6 @@
 package io.panal.core.manager.volumes;
 
+import io.panal.core.access.Stacks;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
@@ -13,6 +14,7 @@ import io.panal.core.model.VolumeSettings;
 import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeReach;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,9 +61,12 @@ public final class BackupRuns {
     ///
     /// @return why nothing has begun
     public static Optional<String> begin(Volume volume, Asked asked, Turn turn) {
+        return begin(volume, companions(volume, asked, turn.view()), asked, turn);
+    }
+
+    private static Optional<String> begin(Volume volume, List<Volume> all, Asked asked, Turn turn) {
         View view = turn.view();
         Optional<Secret> secret = repository(asked.repository(), volume, view);
-        List<Volume> all = companions(volume, asked, view);
         Optional<String> reason = secret.isEmpty()
                 ? Optional.of(lacking(asked.repository(), volume, "--to"))
                 : all.stream()
@@ -71,8 +76,9 @@ public final class BackupRuns {
         if (reason.isPresent()) {
             return reason;
         }
+        Optional<TrialServices> trial = asked.check().map(command -> TrialServices.choose(volume, command, view));
         for (Volume each : all) {
-            Optional<Volume.Check> check = asked.check().map(command -> check(volume, each, command, view));
+            Optional<Volume.Check> check = trial.map(services -> services.toCheck(each));
             Id<Secret> repositoryId = repository(asked.repository(), each, view)
                     .or(() -> secret)
                     .orElseThrow()
@@ -91,24 +97,6 @@ public final class BackupRuns {
         return Optional.empty();
     }
 
-    /// Whoever gives a command may enter the present services of this volume, but not always its companions'.
-    private static Volume.Check check(Volume volume, Volume tried, String requested, View view) {
-        String labelled = requested.isEmpty() ? VolumeSettings.of(volume).text(Label.BACKUP_CHECK) : "";
-        return new Volume.Check(
-                tried.backups().lastGood().orElseThrow().result(),
-                requested.isEmpty() ? labelled : requested,
-                view.servicesMounting(volume.name()).stream()
-                        .filter(service ->
-                                !VolumeClaims.lacksCommand(service, volume.name(), Label.BACKUP_CHECK, labelled))
-                        .map(Service::revision)
-                        .toList(),
-                tried.name().equals(volume.name())
-                        ? NeededServices.of(volume.name(), view).stream()
-                                .map(Service::revision)
-                                .toList()
-                        : List.of());
-    }
-
     /// Whether a node may get a service that its check needs. Constraints keep secrets and data from some workers.
     public static boolean mayTry(Id<Node> node, Service partner, View view) {
         return partner.spec().settings().value(Label.BACKUP_CHECK_ANYWHERE)
@@ -120,14 +108,17 @@ public final class BackupRuns {
                         .isPresent();
     }
 
-    /// A check takes the volumes of the last good backup.
     private static List<Volume> companions(Volume volume, Asked asked, View view) {
-        Optional<String> saved = volume.backups().lastGood().map(Volume.Outcome::id);
-        return VolumeClaims.savedTogether(volume.name(), view).stream()
-                .flatMap(name -> view.volumeNamed(name).stream())
-                .filter(each -> each.owner().equals(volume.owner()))
-                .filter(each -> asked.check().isEmpty()
-                        || each.backups().lastGood().map(Volume.Outcome::id).equals(saved))
+        return (asked.check().isEmpty() ? VolumeReach.ofBackup(volume, view) : VolumeReach.ofCheck(volume, view))
+                .volumes(view);
+    }
+
+    /// Returns the volumes of a scheduled run. A deployer's schedule does not reach those of other stacks.
+    private static List<Volume> scheduledCompanions(Volume volume, Asked asked, View view) {
+        boolean isOfDeployer = view.servicesMounting(volume.name()).stream().anyMatch(Service::isConfined);
+        List<String> stacks = List.of("", Stacks.of(volume, view));
+        return companions(volume, asked, view).stream()
+                .filter(other -> !isOfDeployer || stacks.contains(Stacks.of(other, view)))
                 .toList();
     }
 
@@ -170,15 +161,8 @@ public final class BackupRuns {
 
     /// Ends the current run of a volume and of its companions.
     public static void abort(Volume volume, Volume.Outcome outcome, Turn turn) {
-        for (Volume each : volume.owner()
-                .map(node -> List.copyOf(turn.view().volumesOn(node)))
-                .orElse(List.of(volume))) {
-            if (each.backups()
-                    .current()
-                    .filter(run -> run.id().equals(outcome.id()))
-                    .isPresent()) {
-                turn.put(each.withBackups(each.backups().ended(outcome)));
-            }
+        for (Volume each : VolumeReach.ofRun(volume, outcome.id(), turn.view()).volumes(turn.view())) {
+            turn.put(each.withBackups(each.backups().ended(outcome)));
         }
     }
 
@@ -221,7 +205,7 @@ public final class BackupRuns {
     private static void start(Volume volume, Optional<String> check, Turn turn) {
         var asked = new Asked(turn.newId().value(), "", check, false);
         if (repository("", volume, turn.view()).isPresent()) {
-            Optional<String> _ = begin(volume, asked, turn);
+            Optional<String> _ = begin(volume, scheduledCompanions(volume, asked, turn.view()), asked, turn);
         } else {
             var failure = new Volume.Outcome(asked.id(), turn.now(), lacking("", volume, "--to"), "");
             Volume.Backups settled = settled(volume, asked, turn);

@@ -1,6 +1,7 @@
 package io.panal.core.manager.volumes;
 
 import io.panal.core.fence.Fences;
+import io.panal.core.manager.scheduler.CopyNodes;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Condition;
@@ -25,8 +26,10 @@ final class StandbyPlaces {
     private StandbyPlaces() {}
 
     /// The group's volumes with their standby.
-    static List<Volume> placed(StandbyGroup group, Turn turn, UnclaimedVolumes disks) {
+    static List<Volume> placed(StandbyGroup stored, Turn turn, UnclaimedVolumes disks) {
         View view = turn.view();
+        // While the owner is lost, a standby may be the only copy.
+        StandbyGroup group = stored.isLost(view) ? stored : withdrawForbidden(stored, view);
         Optional<Standby> present = group.standby();
         if (group.isLost(view)) {
             return fallback(group, view)
@@ -38,16 +41,30 @@ final class StandbyPlaces {
         return joined(group, stays ? present : chosen(group, turn, disks).or(() -> present), turn);
     }
 
+    /// Retires the standbys on nodes that may no longer have a copy. These nodes then delete them.
+    private static StandbyGroup withdrawForbidden(StandbyGroup group, View view) {
+        CopyNodes allowed = CopyNodes.of(group.volumes(), view);
+        if (allowed.constraints().isEmpty()) {
+            return group;
+        }
+        return group.withVolumes(group.volumes().stream()
+                .map(volume -> volume.withStandbys(
+                        volume.standbys().retired(standby -> !allowed.allows(standby.node(), view))))
+                .toList());
+    }
+
     private static Optional<Standby> chosen(StandbyGroup group, Turn turn, UnclaimedVolumes disks) {
         View view = turn.view();
         if (!view.nodes().all().stream().allMatch(Fences::isKnownTo)) {
             return Optional.empty();
         }
         Optional<Id<Node>> unfit = group.standby().map(Standby::node);
+        CopyNodes allowed = CopyNodes.of(group.volumes(), view);
         return Destinations.forStandby(
                         group.group(),
                         node -> !node.equals(group.owner())
                                 && !unfit.equals(Optional.of(node))
+                                && allowed.allows(node, view)
                                 && disks.hasRoom(node, group.sizeBytes()),
                         view)
                 .map(node -> Standby.on(

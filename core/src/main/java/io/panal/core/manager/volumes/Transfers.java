@@ -1,5 +1,7 @@
 package io.panal.core.manager.volumes;
 
+import io.panal.core.access.Stacks;
+import io.panal.core.manager.scheduler.CopyNodes;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.scheduler.Members;
 import io.panal.core.manager.turn.Turn;
@@ -16,6 +18,7 @@ import io.panal.core.store.View;
 import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.SystemPaths;
 import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeReach;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +35,7 @@ public final class Transfers {
 
     /// The volumes that must move to a node so that all of a group are there.
     public static List<Volume> away(VolumeClaims.Group group, Id<Node> target, View view) {
-        return group.volumes(view).stream()
+        return VolumeReach.ofMove(group).volumes(view).stream()
                 .filter(volume -> volume.owner().isPresent() && !volume.isOwnedBy(target))
                 .toList();
     }
@@ -108,25 +111,25 @@ public final class Transfers {
                 .filter(known -> canHandOver
                         && !hasFailedDisk
                         && (known.failure().isEmpty() || !known.node().value().equals(avoided)))
-                .flatMap(known -> view.nodes().find(known.node()));
+                .flatMap(known -> view.nodes().find(known.node()))
+                .filter(CopyNodes.of(group.volumes(view), view)::allows);
         Optional<Node> target = ofStandby
-                .or(() -> Destinations.forGroup(group, avoided, view))
+                .or(() -> Destinations.forEvacuation(group, avoided, view))
                 .filter(node -> !volume.isOwnedBy(node.id()));
         if (isBetterLeft(group, target, view)) {
             return;
         }
         List<Volume> moving = target.map(node -> away(group, node.id(), view)).orElse(List.of());
-        Optional<String> refusal = target.isEmpty()
-                ? Optional.of("no other node suits the services of volume %s: add a node, or change their constraints"
-                        .formatted(volume.name()))
-                : moving.stream()
-                        .flatMap(
-                                each -> obstacle(each, view)
+        Optional<String> refusal =
+                target.isEmpty()
+                        ? Optional.of(explainNoTarget(volume, group, view))
+                        : moving.stream()
+                                .flatMap(each -> obstacle(each, view)
                                         .or(() -> standby.isPresent() ? Optional.empty() : unwilling(each, volume))
                                         .stream())
-                        .findFirst()
-                        // The label that allows a failover has accepted that bind mounts stay behind.
-                        .or(() -> isAutomatic ? Optional.empty() : leftBehind(group, volume));
+                                .findFirst()
+                                // The label that allows a failover has accepted that bind mounts stay behind.
+                                .or(() -> isAutomatic ? Optional.empty() : leftBehind(group, volume));
         if (refusal.isEmpty() && ofStandby.isPresent()) {
             Handovers.begin(standby.orElseThrow(), turn.newId().value(), Handover.Cause.DRAIN, turn);
         } else if (refusal.isEmpty()) {
@@ -138,6 +141,16 @@ public final class Transfers {
         } else if (!failed.map(Volume.Outcome::error).equals(refusal)) {
             turn.put(volume.transferEnded(new Volume.Outcome(turn.newId().value(), turn.now(), refusal.get(), "")));
         }
+    }
+
+    private static String explainNoTarget(Volume volume, VolumeClaims.Group group, View view) {
+        return Destinations.forGroup(group, "", view)
+                        .filter(node -> !volume.isOwnedBy(node.id()))
+                        .isPresent()
+                ? "%1$s allows no node that suits volume %2$s: allow one, or run `panal volume move %2$s NODE`"
+                        .formatted(Label.VOLUME_COPY_NODES, volume.name())
+                : "no other node suits the services of volume %s: add a node, or change their constraints"
+                        .formatted(volume.name());
     }
 
     /// Returns when an evacuation may follow one that has failed or was cancelled. Its tasks stop meanwhile.
@@ -361,8 +374,11 @@ public final class Transfers {
             Optional<String> reason = away(group, target.id(), view).stream()
                     .filter(other -> !volumes.contains(other))
                     .findFirst()
-                    .map(other -> "volume %s must now move together with %s: try again"
-                            .formatted(other.name(), volume.name()))
+                    // The viewers of this volume may not see another stack's names.
+                    .map(other -> Stacks.of(other, view).equals(Stacks.of(volume, view))
+                            ? "volume " + other.name()
+                            : "another stack's volume")
+                    .map(other -> "%s must now move together with %s: try again".formatted(other, volume.name()))
                     .or(() -> Destinations.refusal(group, target, view));
             if (reason.isPresent()) {
                 return reason;

@@ -1,8 +1,10 @@
 package io.panal.core.manager.volumes;
 
 import io.panal.core.manager.allocator.SlotAddresses;
+import io.panal.core.manager.scheduler.CopyNodes;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Cluster;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -150,6 +152,11 @@ public final class VolumeSteps {
                 if (!before.mounts().bySlot(task.serviceId()).isEmpty()
                         || task.fence().isPresent()) {
                     noteWriter(task, turn.view());
+                }
+            }
+            case Change.Put(Cluster _) -> {
+                if (!CopyNodes.of(List.of(), before).equals(CopyNodes.of(List.of(), turn.view()))) {
+                    beginAnew();
                 }
             }
             case Change.Put(Stored<?> object) -> {

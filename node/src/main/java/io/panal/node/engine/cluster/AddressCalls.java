@@ -26,7 +26,7 @@ import java.util.Optional;
 public record AddressCalls(Swarm swarm, NodeProxies proxies) {
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-    public record Options(List<String> constraints, String hook) {}
+    public record Options(List<String> constraints, String hook, boolean hookOnWorkers) {}
 
     public void routes(Router router) {
         router.on("POST", "/panal/addresses/{name}/create", this::add);
@@ -35,7 +35,9 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
 
     private void add(Call call) throws IOException, InterruptedException {
         Options options = JsonBodies.read(call, Options.class);
-        var requested = new MovingAddress(address(call), options.constraints(), options.hook(), 0);
+        var requested = new MovingAddress(
+                        address(call), options.constraints(), options.hook(), 0, options.hookOnWorkers())
+                .withProtectedHook();
         View view = swarm.view();
         Optional<Response> refusal = AddressControl.refusal(requested, view);
         List<Node> asked = refusal.isPresent() ? List.of() : AddressCandidates.of(requested, view);

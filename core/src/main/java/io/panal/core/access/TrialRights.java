@@ -1,0 +1,78 @@
+package io.panal.core.access;
+
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
+/// Decides which services may run together in the check of a backup, whoever or whatever has started it.
+///
+/// A service may start there without its data, and so without its passwords. Code that a deployer controls
+/// therefore meets only services which that deployer could enter anyway. An instance serves one view.
+import io.panal.core.model.Label;
+import io.panal.core.model.Meta;
+import io.panal.core.model.Service;
+import io.panal.core.model.User;
+import io.panal.core.store.View;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+public final class TrialRights {
+    private final View view;
+    private final Map<Id<Service>, List<Deployer>> controllers = new TreeMap<>();
+    private final Map<Id<User>, Map<Id<Service>, Boolean>> verdicts = new TreeMap<>();
+
+    public TrialRights(View view) {
+        this.view = view;
+    }
+
+    static boolean isOpenToDeployers(Service service) {
+        return service.spec().settings().value(Label.BACKUP_CHECK_WITH_DEPLOYERS);
+    }
+
+    /// Returns whether the code of one service may connect to another in a check.
+    public boolean mayReach(Service source, Service target) {
+        List<Deployer> deployers = controllers.computeIfAbsent(source.id(), _ -> findControllers(source));
+        return deployers.isEmpty()
+                || isOpenToDeployers(target)
+                || deployers.stream().anyMatch(deployer -> mayUse(deployer, target));
+    }
+
+    /// Returns the service's author if that is a deployer, and otherwise the deployers who may enter it.
+    private List<Deployer> findControllers(Service service) {
+        String stack = Stacks.of(service, view);
+        Optional<User> author = service.deployment()
+                .flatMap(Deployment::author)
+                .filter(Deployment.Author::isConfined)
+                .flatMap(known -> view.userNamed(known.name()))
+                .filter(user -> isDeployerOf(stack, user));
+        if (author.isPresent()) {
+            return List.of(new Deployer(author.get(), view));
+        }
+        List<Deployer> deployers = view.users().all().stream()
+                .filter(user -> isDeployerOf(stack, user))
+                .map(user -> new Deployer(user, view))
+                .filter(deployer -> mayUse(deployer, service))
+                .toList();
+        return deployers.isEmpty() && service.isConfined() ? List.of(withoutGrants(stack)) : deployers;
+    }
+
+    private static boolean isDeployerOf(String stack, User user) {
+        return !user.isRemoved() && !user.rights().admin() && user.rights().deploys(stack);
+    }
+
+    /// Returns a stand-in for a deployer whose code has outlived its rights.
+    private Deployer withoutGrants(String stack) {
+        var grants = new User.Grants(List.of(), List.of(), List.of(), List.of(), List.of());
+        var rights = new User.Rights(false, List.of(), List.of(stack), grants, 0);
+        return new Deployer(
+                new User(new Id<>("of-" + stack), Meta.UNSTAMPED, stack, rights, new User.Key("", Instant.EPOCH), true),
+                view);
+    }
+
+    private boolean mayUse(Deployer deployer, Service service) {
+        return verdicts.computeIfAbsent(deployer.user().id(), _ -> new TreeMap<>())
+                .computeIfAbsent(
+                        service.id(), _ -> deployer.refusalToUse(service).isEmpty());
+    }
+}

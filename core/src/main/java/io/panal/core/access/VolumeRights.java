@@ -1,0 +1,148 @@
+package io.panal.core.access;
+
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Id;
+/// Authorizes a deployer for all that an action on a volume reaches. Each method returns why it is refused.
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Settings;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import io.panal.core.volume.DerivedNames;
+import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeReach;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+public record VolumeRights(Deployer deployer) {
+    /// Authorizes a request. The refusal names nothing that the user may not see.
+    public Optional<String> refusal(Volume volume, VolumeReach reach) {
+        View view = deployer.view();
+        // A task may still mount a volume that its service's new spec lacks.
+        Map<Id<Revision>, Task> outdated = new TreeMap<>();
+        for (Task task : VolumeClaims.mounting(reach.volumes(view), view)) {
+            Id<Revision> revision = task.origin().revision();
+            if (!view.services().require(task.serviceId()).revision().equals(revision)) {
+                outdated.put(revision, task);
+            }
+        }
+        boolean mayStopOutdatedTasks = outdated.values().stream()
+                .allMatch(task -> deployer.refusalToUse(task).isEmpty());
+        return findForeign(reach, reach.services(view))
+                .or(() -> mayStopOutdatedTasks ? Optional.empty() : Optional.of("an administrator's task"))
+                .map(foreign -> deployer.onlyAdministrators(
+                        "volume %s for this, because that also reaches %s".formatted(volume.name(), foreign)))
+                .or(() -> refusalOfDerivedNames(List.of(volume.name()), Stacks.of(volume, view)));
+    }
+
+    /// Authorizes the start of the services that check a backup.
+    public Optional<String> refusalToStart(List<Service> services) {
+        return services.stream()
+                .filter(service -> !TrialRights.isOpenToDeployers(service)
+                        && deployer.refusalToUse(service).isPresent())
+                .findFirst()
+                .map(service -> deployer.onlyAdministrators("a check that also starts " + describe(service)));
+    }
+
+    /// Authorizes a spec, whose labels and placement count for all volumes that are tied to its own.
+    Optional<String> refusal(Id<Service> id, ServiceSpec spec) {
+        View view = deployer.view();
+        List<String> mounted = spec.mounts().stream()
+                .filter(VolumeUse::isNamedAndLocal)
+                .map(ContainerSpec.Mount::source)
+                .toList();
+        if (mounted.isEmpty()
+                || view.services()
+                        .find(id)
+                        .filter(stored -> groupSettings(stored.spec()).equals(groupSettings(spec)))
+                        .isPresent()) {
+            return Optional.empty();
+        }
+        VolumeReach reach = VolumeReach.ofMounts(mounted, view);
+        // The caller has authorized the services that mount the same volumes.
+        Set<Id<Service>> direct = new VolumeReach(mounted)
+                .services(view).stream().map(Service::id).collect(Collectors.toCollection(TreeSet::new));
+        List<Service> indirect = reach.services(view).stream()
+                .filter(service -> !direct.contains(service.id()))
+                .toList();
+        return findForeign(reach, indirect)
+                .map(foreign -> deployer.onlyAdministrators(
+                        "new mounts, labels, replicas or placement for service %s, whose volumes move together with %s"
+                                .formatted(spec.name(), foreign)))
+                .or(() -> refusalOfDerivedNames(mounted, Stacks.of(spec.labels())));
+    }
+
+    /// Returns the parts of a spec that decide where and when the volumes of its group are copied.
+    private static List<Object> groupSettings(ServiceSpec spec) {
+        TaskSpec task = spec.taskTemplate();
+        List<Map.Entry<String, String>> labels = new TreeMap<>(spec.labels())
+                .entrySet().stream()
+                        .filter(label -> Settings.isReserved(label.getKey()))
+                        .toList();
+        return List.of(
+                spec.mounts(),
+                spec.mode(),
+                spec.ports(),
+                labels,
+                task.placement().map(TaskSpec.Placement::constraints).orElse(List.of()),
+                task.resources()
+                        .flatMap(TaskSpec.ResourceRequirements::reservations)
+                        .orElse(TaskSpec.Resources.NONE));
+    }
+
+    private Optional<String> findForeign(VolumeReach reach, List<Service> services) {
+        if (!reach.volumes(deployer.view()).stream().allMatch(deployer::owns)) {
+            return Optional.of("a volume outside this user's stacks");
+        }
+        return services.stream()
+                .filter(service -> deployer.refusalToUse(service).isPresent())
+                .findFirst()
+                .map(this::describe);
+    }
+
+    private String describe(Service service) {
+        return deployer.owns(service)
+                ? "service %s, which this user may not change"
+                        .formatted(service.spec().name())
+                : "a service outside this user's stacks";
+    }
+
+    /// Refuses the names of copies, and those that an administrator's template gives to other slots and nodes.
+    private Optional<String> refusalOfDerivedNames(List<String> names, String stack) {
+        for (Service service : deployer.view().servicesOfStack(stack)) {
+            List<String> templates = service.spec().mounts().stream()
+                    .filter(VolumeUse::isNamedAndLocal)
+                    .map(ContainerSpec.Mount::source)
+                    .filter(source -> source.contains("{{"))
+                    .toList();
+            if (templates.isEmpty() || deployer.refusalToUse(service).isEmpty()) {
+                continue;
+            }
+            Optional<String> derived = templates.stream()
+                    .flatMap(template -> names.stream().filter(DerivedNames.matchTemplate(template, service)))
+                    .findFirst();
+            if (derived.isPresent()) {
+                return Optional.of(deployer.onlyAdministrators(
+                        "volume %s, whose name fits a template of %s".formatted(derived.get(), describe(service))));
+            }
+        }
+        return names.stream().flatMap(name -> refusalOfCopy(name).stream()).findFirst();
+    }
+
+    /// Refuses the name of a copy that a node sets aside, whether or not the copy exists yet.
+    Optional<String> refusalOfCopy(String name) {
+        return DerivedNames.isCopy(name)
+                ? Optional.of(deployer.onlyAdministrators(
+                        "volume %s, which is named like the copy that a move or restore leaves".formatted(name)))
+                : Optional.empty();
+    }
+}

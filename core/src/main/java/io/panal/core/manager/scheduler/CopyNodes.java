@@ -1,0 +1,44 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Label;
+/// Says which nodes may get a copy of some volumes when no user has named the node.
+///
+/// @param constraints those of [Label#VOLUME_COPY_NODES] on the swarm and on each volume; all must hold
+import io.panal.core.model.Node;
+import io.panal.core.model.Settings;
+import io.panal.core.model.Volume;
+import io.panal.core.setting.LabelPlace;
+import io.panal.core.store.View;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+public record CopyNodes(List<Constraint> constraints) {
+    /// The first release whose leader obeys the label.
+    public static final String RELEASE = "0.3.1";
+
+    public static CopyNodes of(Collection<Volume> volumes, View view) {
+        return ofLabels(volumes.stream().map(Volume::labels), view);
+    }
+
+    /// Returns the nodes for volumes with these labels, which need not be pinned yet.
+    public static CopyNodes ofLabels(Stream<Map<String, String>> volumeLabels, View view) {
+        Stream<Settings> settings = Stream.concat(
+                view.cluster().stream().map(swarm -> Settings.of(swarm.spec().labels(), LabelPlace.SWARM)),
+                volumeLabels.map(labels -> Settings.of(labels, LabelPlace.VOLUME)));
+        return new CopyNodes(Constraint.of(settings.flatMap(labels -> labels.find(Label.VOLUME_COPY_NODES).stream())
+                .flatMap(List::stream)
+                .distinct()
+                .toList()));
+    }
+
+    public boolean allows(Id<Node> node, View view) {
+        return view.nodes().find(node).filter(this::allows).isPresent();
+    }
+
+    public boolean allows(Node node) {
+        return Constraint.allMatch(constraints, node);
+    }
+}

@@ -1,0 +1,46 @@
+package io.panal.core.volume;
+
+import io.panal.core.model.Service;
+/// Recognizes the names that Panal derives for volumes. No spec shows whose data such a volume has.
+///
+/// Standbys, transfers, restores and checks keep their copies in directories that no volume's name can reach.
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+public final class DerivedNames {
+    /// Matches the end of the name of a copy that was set aside. Its groups are the reason and the time.
+    public static final Pattern COPY_SUFFIX = Pattern.compile("\\.(moved|replaced)-(\\d{8}-\\d{6})x*$");
+
+    private static final Pattern TEMPLATE_PART = Pattern.compile("\\{\\{-?(.*?)-?}}|[^{]+");
+
+    private DerivedNames() {}
+
+    /// Returns whether a node gives such a name to the copy that a move, a restore or a failover leaves behind.
+    public static boolean isCopy(String name) {
+        return COPY_SUFFIX.matcher(name).find();
+    }
+
+    /// Returns a test for the names that a mount's template can yield, in any slot and on any node.
+    public static Predicate<String> matchTemplate(String template, Service service) {
+        String serviceName = Pattern.quote(service.spec().name());
+        var pattern = new StringBuilder();
+        for (Matcher part = TEMPLATE_PART.matcher(template); part.find(); ) {
+            if (part.start(1) < 0) {
+                pattern.append(Pattern.quote(part.group().strip()));
+                continue;
+            }
+            pattern.append(
+                    switch (part.group(1).strip()) {
+                        case ".Service.Name" -> serviceName;
+                        case ".Task.Name" -> serviceName + "\\..+";
+                        // A global service has its node's id in place of a slot.
+                        case ".Task.Slot" -> "(\\d+|[a-z0-9]{25})";
+                        case ".Service.ID", ".Task.ID", ".Node.ID" -> "[a-z0-9]{25}";
+                        case ".Node.Hostname" -> "[^_]+";
+                        case String _ -> ".+";
+                    });
+        }
+        return Pattern.compile(pattern.toString()).asMatchPredicate();
+    }
+}

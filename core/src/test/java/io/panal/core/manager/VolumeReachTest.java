@@ -1,0 +1,354 @@
+package io.panal.core.manager;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
+import io.panal.core.model.Meta;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.User;
+import io.panal.core.model.Volume;
+import io.panal.core.volume.StandbyGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class VolumeReachTest {
+    private static final Id<User> ANA = new Id<>("ana");
+    private static final Id<Node> WORKER = new Id<>("node1");
+    private static final String BACKED_UP = "shop_a,backup.to=offsite";
+    private static final String HOST_FILE = "/srv/private";
+    private final FakeCluster cluster = FakeCluster.of(1);
+
+    @BeforeEach
+    void addUserAndRepository() {
+        User.Rights rights =
+                read("{'Deploy':['shop'],'Tasks':20,'Grants':{'Repositories':['offsite']}}", User.Rights.class);
+        done(new Command.PutUser(
+                new User(ANA, Meta.UNSTAMPED, "ana", rights, new User.Key("key", cluster.now.plusSeconds(9999)), false),
+                0));
+        done(new Command.CreateSecret(
+                new Id<>("offsite"), read("{'Name':'offsite','Data':'eA=='}", Secret.SecretSpec.class)));
+        done(new Command.CreateNetwork(
+                new Id<>("net"),
+                read(
+                        "{'Name':'shop_net','Driver':'overlay','Labels':{%s}}".formatted(stackLabel("shop")),
+                        Network.NetworkSpec.class)));
+        cluster.updateNode(WORKER, Node.Availability.PAUSE);
+    }
+
+    private static <T> T read(String json, Class<T> type) {
+        return Codec.JSON.read(json.replace('\'', '"').getBytes(UTF_8), type);
+    }
+
+    private static String stackLabel(String name) {
+        return "'%s':'%s'".formatted(Deployment.STACK, name.split("_", 2)[0]);
+    }
+
+    /// Returns a bind mount for a path, and otherwise that of a volume: `NAME,LABEL=VALUE`.
+    private static String mount(String text) {
+        if (text.startsWith("/")) {
+            return "{'Type':'bind','Source':'%s','Target':'/host','ReadOnly':true}".formatted(text);
+        }
+        String name = text.split(",", 2)[0];
+        String labels = text.substring(name.length()) + (text.contains("pin=") ? "" : ",volume.writers=many");
+        return "{'Type':'volume','Source':'%s','Target':'/%s','VolumeOptions':{'Labels':{%s%s}}}"
+                .formatted(
+                        name,
+                        name.replaceAll("\\W", ""),
+                        stackLabel(name),
+                        labels.replaceAll(",([^=]+)=([^,]+)", ",'io.panal.$1':'$2'"));
+    }
+
+    private static String spec(String name, String... mounts) {
+        return "{'Name':'%s','Labels':{%s},'Mode':{'Replicated':{'Replicas':1}},'TaskTemplate':{'Networks':[{'Target':'net'}],'ContainerSpec':{'Image':'v1','Env':['DB_HOST=shop_tool'],'Mounts':[%s]}}}"
+                .formatted(
+                        name,
+                        stackLabel(name),
+                        Stream.of(mounts).map(VolumeReachTest::mount).collect(Collectors.joining(",")));
+    }
+
+    private Command write(String json, boolean isAna) {
+        ServiceSpec spec = read(json, ServiceSpec.class);
+        var by = Optional.of(Deployment.NONE.withAuthor(new Deployment.Author(isAna ? "ana" : "root", isAna)));
+        Command command = cluster.view
+                .serviceNamed(spec.name())
+                .<Command>map(stored -> new Command.UpdateService(
+                        stored.id(), stored.meta().version().index(), spec, false, "", "", by, false))
+                .orElseGet(() -> new Command.CreateService(new Id<>(spec.name()), spec, "", "", by));
+        return isAna ? new Command.OfUser(ANA, command) : command;
+    }
+
+    private String deploy(String json, boolean isAna) {
+        String response = done(write(json, isAna));
+        report(new VolumeReports.Kept(1, 1, ""));
+        cluster.advance(Duration.ofSeconds(30)).settle();
+        report(new VolumeReports.Kept(1, 1, ""));
+        return response;
+    }
+
+    private void report(VolumeReports.News news) {
+        cluster.nodes.keySet().forEach(node -> report(node, news));
+    }
+
+    private void report(Id<Node> node, VolumeReports.News news) {
+        List<VolumeReports.Report> reports = cluster.view.volumesOn(node).stream()
+                .map(volume -> new VolumeReports.Report(volume.id(), 1, news))
+                .toList();
+        cluster.hear(new ManagerEvent.VolumesReported(
+                node, cluster.nodes.get(node).session, new VolumeReports(reports, Map.of())));
+        cluster.settle();
+    }
+
+    private String done(Command command) {
+        Response response = cluster.ask(command);
+        assertThat(response).isInstanceOf(Response.Done.class);
+        return response.toString();
+    }
+
+    private void denied(Command command, String reason) {
+        assertThat(cluster.ask(command))
+                .isInstanceOf(Response.Denied.class)
+                .asString()
+                .contains(reason)
+                .doesNotContain("bank");
+    }
+
+    private static Command byAna(VolumeRequest request) {
+        return new Command.OfUser(ANA, new Command.ChangeVolume("shop_a", request));
+    }
+
+    private Volume volume(String name) {
+        return cluster.view.volumeNamed(name).orElseThrow();
+    }
+
+    /// Deploys services that only an agent on `shop_c` and `bank_data` would tie together.
+    private void deployStacks(String labels) {
+        deploy(spec("shop_web", BACKED_UP, "shop_b"), true);
+        deploy(spec("shop_db", "shop_b", "shop_c"), true);
+        deploy(spec("bank_db", "bank_data"), false);
+        cluster.updateNode(WORKER, Node.Availability.ACTIVE);
+        deploy(spec("shop_web", BACKED_UP + labels, "shop_b"), true);
+    }
+
+    private String deployAgent() {
+        return deploy(spec("ops_agent", "shop_c", "bank_data"), false);
+    }
+
+    static Stream<VolumeRequest> requests() {
+        return Stream.of(
+                new VolumeRequest.Move("id", WORKER, true),
+                new VolumeRequest.TakeOver("id", 1),
+                new VolumeRequest.BackUp("id", "", true),
+                new VolumeRequest.Verify("id", "", "true"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("requests")
+    void noRequestReachesAnotherStackThroughAnAgent(VolumeRequest request) {
+        deployStacks(",volume.standby=60s");
+        assertThat(deployAgent()).contains("which a deployer has written");
+        denied(byAna(request), "also reaches a volume outside");
+    }
+
+    @Test
+    void anAgentInTheDeployersStackIsNoBridgeEither() {
+        deploy(spec("shop_web", "shop_a", "shop_b"), true);
+        deploy(spec("shop_agent", "shop_b", HOST_FILE), false);
+        denied(byAna(new VolumeRequest.Move("id", WORKER, true)), "service shop_agent");
+        deploy(spec("shop_agent", "shop_b", "bank_data"), false);
+        denied(byAna(new VolumeRequest.Move("id", WORKER, true)), "a volume outside");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void workOnAnotherStackIsNotCancelledEvenAfterTheAgentHasGone(boolean isMove) {
+        deployStacks("");
+        deployAgent();
+        done(new Command.ChangeVolume(
+                "shop_a",
+                isMove ? new VolumeRequest.Move("id", WORKER, false) : new VolumeRequest.BackUp("id", "", false)));
+        done(new Command.RemoveService(new Id<>("ops_agent")));
+        denied(byAna(new VolumeRequest.Cancel()), "also reaches");
+    }
+
+    @Test
+    void anAcceptedMoveEndsWhenAnotherStackJoinsItsGroup() {
+        deployStacks("");
+        done(byAna(new VolumeRequest.Move("id", WORKER, false)));
+        deployAgent();
+        report(WORKER, new VolumeReports.Copied("id", Volume.Phase.COPYING, new Volume.Progress(1, 1, true)));
+        assertThat(volume("shop_a").transfers().last().orElseThrow().error())
+                .contains("must now move together")
+                .doesNotContain("bank");
+        assertThat(cluster.view.volumesOn(WORKER)).isEmpty();
+    }
+
+    @Test
+    void aTiedServiceTakesANewImageButNoLabelsOrConstraints() {
+        deployStacks("");
+        String stored = spec("shop_cron", "shop_a", "shop_x");
+        deploy(stored, true);
+        deployAgent();
+        denied(write(spec("shop_cron", "shop_a", "shop_x,volume.standby=5s"), true), "move together");
+        denied(write(spec("shop_new", "shop_a", "shop_new,volume.standby=5s"), true), "move together");
+        denied(
+                write(stored.replace("'Networks'", "'Placement':{'Constraints':['node.id==node1']},'Networks'"), true),
+                "move together");
+        done(write(stored.replace("v1", "v2"), true));
+    }
+
+    @Test
+    void anEarlierScheduleSavesNoVolumeOfAnotherStack() {
+        deployStacks(",backup.schedule=10 * * * *");
+        deployAgent();
+        cluster.advance(Duration.ofMinutes(10));
+        assertThat(volume("shop_c").backups().current()).isPresent();
+        assertThat(volume("bank_data").backups().current()).isEmpty();
+    }
+
+    @Test
+    void anEarlierLabelFailsOverNoVolumeOfAnotherStack() {
+        deployStacks(",volume.standby=60s");
+        assertThat(isAutomaticWithLabelOn("shop_a")).isTrue();
+        deployAgent();
+        assertThat(isAutomaticWithLabelOn("shop_a")).isFalse();
+        assertThat(isAutomaticWithLabelOn("bank_data")).isTrue();
+    }
+
+    private boolean isAutomaticWithLabelOn(String name) {
+        Map<String, String> labels = new TreeMap<>(volume(name).labels());
+        labels.putAll(Map.of("io.panal.volume.standby", "60s", "io.panal.volume.takeover", "auto"));
+        StandbyGroup group = StandbyGroup.of(volume("shop_a"), cluster.view).orElseThrow();
+        return group.withVolumes(group.volumes().stream()
+                        .map(member -> member.name().equals(name) ? member.withLabels(labels) : member)
+                        .toList())
+                .isAutomatic();
+    }
+
+    private void backUp() {
+        done(new Command.ChangeVolume("shop_a", new VolumeRequest.BackUp("backup", "", false)));
+        report(new VolumeReports.Saved("backup", "0123456789", "", Optional.of(1L)));
+    }
+
+    private Stream<VolumeOrder.Check> checks() {
+        return cluster.settle().nodes.get(FakeCluster.MANAGER).told.orElseThrow().volumes().stream()
+                .flatMap(order -> ((VolumeOrder.Own) order.role()).check().stream());
+    }
+
+    private Stream<String> started() {
+        return checks().flatMap(check -> Stream.concat(
+                        check.trial().services().stream(),
+                        check.partners().stream().map(VolumeOrder.Partner::service)))
+                .map(task -> task.service().name());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"command", "health check", "schedule", "schedule of a removed user"})
+    void aCheckStartsNoAdministratorsServiceBesideADeployersCode(String way) {
+        deploy(spec("shop_tool", "shop_passwords", HOST_FILE), false);
+        deploy(spec("shop_web", BACKED_UP + ",backup.verify=10 * * * *"), true);
+        backUp();
+        if (way.endsWith("user")) {
+            User ana = cluster.view.users().require(ANA);
+            done(new Command.PutUser(ana.removed(), ana.meta().version().index()));
+        }
+        if (way.startsWith("schedule")) {
+            cluster.advance(Duration.ofMinutes(10));
+        } else {
+            done(byAna(new VolumeRequest.Verify("id", "", way.equals("command") ? "wget -O- shop_tool/host" : "")));
+        }
+        assertThat(started()).containsOnly("shop_web");
+        assertThat(checks().flatMap(check -> check.gaps().stream()))
+                .singleElement()
+                .asString()
+                .contains("shop_tool did not run", "check-with-deployers");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCheckStartsAPlainServiceOrOneThatAnAdministratorHasOpened(boolean isPlain) {
+        deploy(
+                isPlain
+                        ? spec("shop_tool")
+                        : spec("shop_tool", HOST_FILE)
+                                .replace("'Labels':{", "'Labels':{'io.panal.backup.check-with-deployers':'true',"),
+                false);
+        deploy(spec("shop_web", BACKED_UP), true);
+        backUp();
+        done(byAna(new VolumeRequest.Verify("id", "", "true")));
+        assertThat(started()).containsOnly("shop_web", "shop_tool");
+    }
+
+    @Test
+    void aDeployersServiceDoesNotJoinAnAdministratorsCheck() {
+        deploy(spec("shop_web", BACKED_UP, HOST_FILE), false);
+        deploy(spec("shop_tool"), true);
+        backUp();
+        done(new Command.ChangeVolume("shop_a", new VolumeRequest.Verify("id", "", "")));
+        assertThat(started()).containsOnly("shop_web");
+    }
+
+    @Test
+    void aCheckWithoutACommandStartsNeitherACompanionsAgentNorALaterOne() {
+        deploy(spec("shop_web", BACKED_UP, "shop_b"), true);
+        deploy(spec("shop_agent", "shop_b", HOST_FILE), false);
+        backUp();
+        done(new Command.ChangeVolume("shop_a", new VolumeRequest.Verify("id", "", "")));
+        deploy(spec("shop_later", "shop_a", HOST_FILE), false);
+        assertThat(started()).containsOnly("shop_web");
+    }
+
+    @Test
+    void aCheckRestoresNoDataOnANodeThatMayNotHaveIt() {
+        deploy(spec("shop_web", BACKED_UP), false);
+        cluster.updateNode(WORKER, Node.Availability.ACTIVE);
+        deploy(spec("shop_tool", "shop_rows,volume.copy-nodes=node.id==node1"), false);
+        backUp();
+        done(new Command.ChangeVolume("shop_a", new VolumeRequest.Verify("id", "", "")));
+        assertThat(started()).containsOnly("shop_web");
+        assertThat(checks().flatMap(check -> check.gaps().stream()))
+                .singleElement()
+                .asString()
+                .contains("copy-nodes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "shop_vault.moved-20270101-120000,volume.pin=false",
+                "shop_vault.moved-20990101-120000",
+                "shop_vault.replaced-20270101-120000xx,volume.pin=false"
+            })
+    void aCopyIsNotMountedWhetherOrNotItExists(String mount) {
+        deploy(spec("shop_tool", "shop_vault", HOST_FILE), false);
+        denied(write(spec("shop_web", mount), true), "named like the copy");
+    }
+
+    @Test
+    void theVolumesOfAnAdministratorsOtherSlotsAndNodesAreNotMounted() {
+        deploy(spec("shop_tool", "shop_{{.Task.Slot}}", "shop_on-{{.Node.Hostname}},volume.pin=false"), false);
+        denied(write(spec("shop_web", "shop_2"), true), "fits a template");
+        denied(write(spec("shop_web", "shop_on-host-node0,volume.pin=false"), true), "fits a template");
+        done(write(spec("shop_web", "shop_a"), true));
+    }
+}
