@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """setup/bill.py BUILT [ARCHIVE...]   prints the bill of materials (CycloneDX) of the program in BUILT, and of the Java runtimes in these .tar.gz.
+setup/bill.py --inside JAR...      prints the names and versions that the bill has for the libraries inside these jars.
 
 Maven's plugin lists the jars. This adds what Maven does not see: libraries inside other jars, the page's, and the runtimes.
 """
@@ -32,15 +33,24 @@ def settings(text):
     return dict(re.findall(r'^(\w+)="?(.*?)"?\r?$', text, re.M))
 
 
+def shaded_by_ratis(jar):
+    """Returns the jar's declared dependencies whose group it has as a relocated package. gRPC and Protobuf leave no pom.properties."""
+    prefix = "org/apache/ratis/thirdparty/"
+    packages = {name.removeprefix(prefix).rpartition("/")[0].replace("/", ".") for name in jar.namelist() if name.startswith(prefix) and name.endswith(".class")}
+    if not packages:
+        return set()
+    declared = re.findall(r" ([\w.-]+):([\w.-]+):(?:jar|bundle):(\S+)\s*$", jar.read("META-INF/DEPENDENCIES").decode(), re.M)
+    return {(group, artifact, version) for group, artifact, version in declared if group in packages}
+
+
 def inside_jars(jars):
-    """Ratis, for example, has its own Netty under other names. A library that leaves no pom.properties is not found."""
+    """Ratis, for example, has its own Netty under other names. Most libraries leave their pom.properties."""
     for path in jars:
         with zipfile.ZipFile(path) as jar:
-            for name in sorted(jar.namelist()):
-                if re.fullmatch(r"META-INF/maven/.*/pom\.properties", name):
-                    said = settings(jar.read(name).decode())
-                    yield component("pkg:maven/{groupId}/{artifactId}@{version}?type=jar".format(**said), said["artifactId"], said["version"],
-                                    group=said["groupId"], description=f"Inside {path.name}")
+            poms = [settings(jar.read(name).decode()) for name in jar.namelist() if re.fullmatch(r"META-INF/maven/.*/pom\.properties", name)]
+            libraries = {(pom["groupId"], pom["artifactId"], pom["version"]) for pom in poms} | shaded_by_ratis(jar)
+        for group, artifact, version in sorted(libraries):
+            yield component(f"pkg:maven/{group}/{artifact}@{version}?type=jar", artifact, version, group=group, description=f"Inside {path.name}")
 
 
 def of_page(built):
@@ -82,4 +92,8 @@ def main(built, archives):
 
 
 if __name__ == "__main__":
-    main(pathlib.Path(sys.argv[1]), sys.argv[2:]) if sys.argv[1:] else sys.exit(__doc__)
+    if sys.argv[1:2] == ["--inside"]:
+        for library in inside_jars(map(pathlib.Path, sys.argv[2:])):
+            print(library["name"], library["version"])
+    else:
+        main(pathlib.Path(sys.argv[1]), sys.argv[2:]) if sys.argv[1:] else sys.exit(__doc__)
