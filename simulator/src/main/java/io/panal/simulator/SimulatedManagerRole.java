@@ -8,6 +8,9 @@ import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
+import io.panal.core.manager.dispatcher.LivenessLedger;
+import io.panal.core.manager.turn.Limits;
+import io.panal.core.member.StallPolicy;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Voters;
@@ -16,6 +19,9 @@ import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +38,11 @@ final class SimulatedManagerRole {
     private final SimulatedMachine machine;
     private final Map<Long, Consumer<Response>> waiting = new TreeMap<>();
     private final TreeMap<String, Link> sessions = new TreeMap<>();
-    private Manager manager = new Manager();
+    /// The events that wait while turns are slow; the first one is being handled.
+    private final Deque<ManagerEvent> mailbox = new ArrayDeque<>();
+    private final Deque<Duration> slowTurns = new ArrayDeque<>();
+    private LivenessLedger liveness;
+    private Manager manager;
     private View view = View.EMPTY;
     private Voters told = Voters.UNKNOWN;
     private int index;
@@ -47,6 +57,8 @@ final class SimulatedManagerRole {
         this.world = world;
         this.log = log;
         this.machine = machine;
+        this.liveness = new LivenessLedger(machine::uptime);
+        this.manager = new Manager(Limits.DEFAULT, liveness);
     }
 
     SimulatedMachine machine() {
@@ -117,7 +129,10 @@ final class SimulatedManagerRole {
 
     /// The daemon has ended. Everything in memory is lost, and waiting requests get no answer.
     void die() {
-        manager = new Manager();
+        liveness = new LivenessLedger(machine::uptime);
+        manager = new Manager(Limits.DEFAULT, liveness);
+        mailbox.clear();
+        slowTurns.clear();
         told = Voters.UNKNOWN;
         leadingTerm = 0;
         wakings++;
@@ -154,13 +169,75 @@ final class SimulatedManagerRole {
         hear(new ManagerEvent.Asked(requests, Codec.BINARY.read(Codec.BINARY.write(command), Command.class)));
     }
 
+    /// Makes the next events take so long each. The manager keeps its leadership, as if no other could take it.
+    void slowDown(int events, Duration duration) {
+        boolean isWatched = !slowTurns.isEmpty();
+        slowTurns.addAll(Collections.nCopies(events, duration));
+        if (!isWatched) {
+            renewWhileSlow();
+        }
+    }
+
+    private void renewWhileSlow() {
+        long term = leadingTerm;
+        liveness.prune(view, sessions::containsKey);
+        List<ManagerEffect.Grant> grants = isLeading() ? liveness.renewOverdue(view) : List.of();
+        if (!grants.isEmpty()) {
+            log.onProposal(world.now());
+            log.confirm(this, isConfirmed -> {
+                if (isConfirmed && leads(term)) {
+                    grants.forEach(this::perform);
+                }
+            });
+        }
+        if (!slowTurns.isEmpty()) {
+            world.after(StallPolicy.CHECK_INTERVAL, this::renewWhileSlow);
+        }
+    }
+
     void hear(ManagerEvent event) {
+        if (mailbox.isEmpty() && slowTurns.isEmpty()) {
+            decide(event).forEach(this::perform);
+            scheduleWaking();
+            return;
+        }
+        mailbox.add(event);
+        if (mailbox.size() == 1) {
+            handleQueuedEvent();
+        }
+    }
+
+    private void handleQueuedEvent() {
+        Manager busy = manager;
+        List<ManagerEffect> effects = decide(mailbox.element());
+        boolean isSlow = !slowTurns.isEmpty();
+        world.after(isSlow ? slowTurns.element() : Duration.ZERO, () -> {
+            if (!busy.equals(manager)) {
+                return;
+            }
+            if (isSlow) {
+                slowTurns.remove();
+            }
+            effects.forEach(this::perform);
+            mailbox.remove();
+            if (mailbox.isEmpty()) {
+                scheduleWaking();
+            } else {
+                handleQueuedEvent();
+            }
+        });
+    }
+
+    private List<ManagerEffect> decide(ManagerEvent event) {
         Duration jump = machine.skew().minus(skew);
         skew = machine.skew();
         if (!jump.isZero()) {
             manager.on(new ManagerEvent.ClockJumped(jump), machine.clock()).forEach(this::perform);
         }
-        manager.on(event, machine.clock()).forEach(this::perform);
+        return manager.on(event, machine.clock());
+    }
+
+    private void scheduleWaking() {
         wakings++;
         long waking = wakings;
         manager.wakeAt()
@@ -186,8 +263,9 @@ final class SimulatedManagerRole {
                 Optional.ofNullable(waiting.remove(request)).ifPresent(asker -> asker.accept(response));
             case ManagerEffect.Assign(Id<Node> _, String session, var assignments) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.order(assignments));
-            case ManagerEffect.Grant(String session, var leases) ->
-                Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.down(new Downward.OfLeases(leases)));
+            case ManagerEffect.Grant grant ->
+                Optional.ofNullable(sessions.get(grant.session()))
+                        .ifPresent(link -> link.down(new Downward.OfLeases(liveness.prepareToSend(grant))));
             case ManagerEffect.Measured _,
                     ManagerEffect.Counted _,
                     ManagerEffect.SetAside _,
@@ -206,11 +284,18 @@ final class SimulatedManagerRole {
         switch (message) {
             case Upward.Hello hello -> greet(link, hello);
             case Upward.OfMembership(var report) -> hear(new ManagerEvent.MembershipReported(node, session, report));
-            case Upward.Heartbeat _ -> hear(new ManagerEvent.HeartbeatReceived(node, session));
+            case Upward.Heartbeat _ -> {
+                liveness.onHeartbeat(node);
+                hear(new ManagerEvent.HeartbeatReceived(node, session));
+            }
             case Upward.Reports(var reports) -> hear(new ManagerEvent.Reported(node, session, reports));
             case Upward.OfVolumes(var reports) -> hear(new ManagerEvent.VolumesReported(node, session, reports));
             case Upward.OfLoad(var report) -> hear(new ManagerEvent.LoadReported(node, session, report));
-            case Upward.OfLeases(var request) -> hear(new ManagerEvent.LeasesRequested(node, session, request));
+            case Upward.OfLeases(var request) -> {
+                var event = new ManagerEvent.LeasesRequested(node, session, request);
+                liveness.onRequest(event, view);
+                hear(event);
+            }
             case Upward.Connected(long generation) -> hear(new ManagerEvent.Connected(node, session, generation));
             case Upward.Hosts word ->
                 ask(
@@ -249,6 +334,7 @@ final class SimulatedManagerRole {
         }
         Id<Node> node = link.agent().machine().id();
         String session = world.freshName();
+        liveness.onHeartbeat(node);
         link.named(session);
         sessions.put(session, link);
         link.down(new Downward.Welcome(session));

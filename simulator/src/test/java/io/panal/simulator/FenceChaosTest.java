@@ -19,6 +19,8 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Fenced services under partitions, drifting clocks, hung daemons and crashes; [FenceInvariant] judges.
 class FenceChaosTest {
@@ -102,6 +104,27 @@ class FenceChaosTest {
                 .hasSize(3);
     }
 
+    @ParameterizedTest(name = "{0} managers, {1} turns of {2} s")
+    @CsvSource({"1, 1, 75", "1, 1, 240", "3, 1, 240", "1, 30, 9", "3, 100, 3"})
+    void slowTurnsEndNoLeaseAndMarkNoNodeDown(int managers, int turns, long seconds) {
+        SimulatedSwarm swarm = withDatabase(1, managers);
+        ask(swarm, deployment(swarm, spec("global", true, "{\"Global\": {}}", "db:1", 0)));
+        swarm.world().advance(Duration.ofSeconds(10));
+        var before = swarm.running();
+        SimulatedManagerRole leader =
+                swarm.machine("leader").flatMap(swarm::managerOn).orElseThrow();
+
+        leader.slowDown(turns, Duration.ofSeconds(seconds));
+        for (int turn = 0; turn < turns; turn++) {
+            leader.ask(new Command.RemoveService(new Id<>("missing")), _ -> {});
+        }
+
+        Duration watched = Duration.ofSeconds(turns * seconds + 60);
+        assertThat(swarm.world().until(() -> swarm.view().nodes().all().stream().anyMatch(Node::isDown), watched))
+                .isFalse();
+        assertThat(swarm.running()).hasSize(4).isEqualTo(before);
+    }
+
     private static SimulatedSwarm withDatabase(long seed, int managers) {
         SimulatedSwarm swarm = SimulatedSwarm.voting(new World(seed), managers, 3 - managers);
         ask(swarm, deployment(swarm, spec("db", true, ONE, "db:1", 1)));
@@ -166,7 +189,7 @@ class FenceChaosTest {
                 swarm.machines().get(chance.nextInt(swarm.machines().size()));
         SimulatedMachine machine =
                 chance.nextInt(4) == 0 ? swarm.machine("leader").orElse(any) : any;
-        switch (chance.nextInt(10)) {
+        switch (chance.nextInt(12)) {
             case 0, 1 -> HostFault.values()[chance.nextInt(HostFault.values().length)].apply(swarm, machine);
             case 2 -> swarm.partition(List.of(List.of(machine, swarm.machines().getLast())));
             case 3 -> swarm.agentOn(machine).hang(Duration.ofMillis(chance.nextLong(10_000, 50_000)));
@@ -174,6 +197,11 @@ class FenceChaosTest {
             case 5 -> machine.misadjust(Duration.ofSeconds(chance.nextLong(-600, 600)));
             case 6 -> swarm.network().disturb(chance.nextLong(5, 1_500), chance.nextInt(30));
             case 7 -> swarm.log().transfer();
+            case 8, 9 ->
+                swarm.machine("leader")
+                        .flatMap(swarm::managerOn)
+                        .ifPresent(leader ->
+                                leader.slowDown(chance.nextInt(1, 4), Duration.ofSeconds(chance.nextLong(1, 40))));
             default -> {
                 swarm.heal();
                 swarm.machines().stream().filter(other -> !other.isUp()).forEach(swarm::restart);

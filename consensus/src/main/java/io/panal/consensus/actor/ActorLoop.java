@@ -12,12 +12,15 @@ import io.panal.kernel.time.Waits;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -63,6 +66,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     /// From an event's arrival until the thread takes one, because it may also stand still between two.
     private final AtomicReference<Optional<Waits.Work>> unread = new AtomicReference<>(Optional.empty());
 
+    private final AtomicLong finishedEvents = new AtomicLong();
+    private volatile boolean isWaiting;
     private Optional<Histogram> cpuTimes = Optional.empty();
 
     /// @param bytes its share of the room for offered events
@@ -143,6 +148,20 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         return true;
     }
 
+    /// Returns the number of the event that the actor has to finish next; empty if it is idle.
+    public OptionalLong unfinishedEvent() {
+        return isWaiting && mailbox.isEmpty() ? OptionalLong.empty() : OptionalLong.of(finishedEvents.get());
+    }
+
+    /// Returns whether offered events wait for room, or take more than half of it.
+    public boolean isCongested() {
+        return room.hasQueuedThreads() || room.availablePermits() < OFFERED_BYTES_MAX / 2;
+    }
+
+    public List<StackTraceElement> stackTrace() {
+        return List.of(thread.getStackTrace());
+    }
+
     private void endWait() {
         unread.getAndSet(Optional.empty()).ifPresent(Waits.Work::close);
     }
@@ -179,6 +198,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
                         letter == null ? Duration.ZERO : letter.waiting().elapsed())) {
                     handle(letter == null ? timekeeping.woken().get() : letter.event(), look.now());
                 }
+                finishedEvents.incrementAndGet();
                 if (letter != null && letter.bytes() > 0) {
                     room.release(letter.bytes());
                 }
@@ -208,7 +228,12 @@ public final class ActorLoop<E, F> implements AutoCloseable {
                 .map(clock::until)
                 .filter(left -> left.compareTo(IDLE_TIMEOUT) < 0)
                 .orElse(IDLE_TIMEOUT);
-        return wait.isPositive() ? mailbox.poll(wait.toNanos(), TimeUnit.NANOSECONDS) : mailbox.poll();
+        isWaiting = true;
+        try {
+            return wait.isPositive() ? mailbox.poll(wait.toNanos(), TimeUnit.NANOSECONDS) : mailbox.poll();
+        } finally {
+            isWaiting = false;
+        }
     }
 
     /// Waits until the thread has ended; drops the events that are left.

@@ -367,6 +367,13 @@ public final class Consensus implements AutoCloseable {
         return changes.transfer(Optional.of(nodeId));
     }
 
+    /// Sets whether this member refuses transfers of the leadership, and leaves elections to the others.
+    ///
+    /// It still votes. After Ratis's own timeout it also stands, because it may have the only complete log.
+    public void declineLeadership(boolean declines) {
+        elections.decline(declines);
+    }
+
     /// Gives up the leadership; another member is elected.
     public ChangeResult stepDown() throws InterruptedException {
         return changes.transfer(Optional.empty());
@@ -644,6 +651,11 @@ public final class Consensus implements AutoCloseable {
         @Override
         public boolean admits(String nodeId) {
             return access.admits(nodeId, known());
+        }
+
+        @Override
+        public boolean declinesLeadership() {
+            return elections.isDeclining();
         }
 
         @Override

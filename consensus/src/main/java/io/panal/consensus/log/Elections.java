@@ -41,6 +41,7 @@ final class Elections implements AutoCloseable {
     private final AtomicReference<CountDownLatch> preVotes = new AtomicReference<>(new CountDownLatch(1));
 
     private final ActorLoop<Candidacy.Event, Candidacy.Effect> loop;
+    private volatile boolean isDeclining;
 
     /// @param address returns a node's `host:port`
     /// @param broken receives the reason why elections are no longer started
@@ -69,6 +70,14 @@ final class Elections implements AutoCloseable {
     /// Called on Ratis's threads, in the middle of its change.
     void leaderChanged() {
         Thread _ = Thread.ofVirtual().name("look").start(this::look);
+    }
+
+    void decline(boolean declines) {
+        isDeclining = declines;
+    }
+
+    boolean isDeclining() {
+        return isDeclining;
     }
 
     void streamBegan(String nodeId) {
@@ -103,7 +112,11 @@ final class Elections implements AutoCloseable {
                 division.get().ifPresent(server -> RatisInternals.forgetLeader(server, leader.value()));
             case Candidacy.RespondToPreVotes _ ->
                 preVotes.getAndSet(new CountDownLatch(1)).countDown();
-            case Candidacy.StartElection _ -> division.get().ifPresent(RatisInternals::startElection);
+            case Candidacy.StartElection _ -> {
+                if (!isDeclining) {
+                    division.get().ifPresent(RatisInternals::startElection);
+                }
+            }
         }
     }
 

@@ -42,6 +42,9 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         /// This member's name in the log.
         String member();
 
+        /// Returns whether this member refuses a transfer of the leadership.
+        boolean declinesLeadership();
+
         /// The node has asked this member for its vote.
         void voteAsked(String nodeId);
 
@@ -128,6 +131,9 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         Optional<String> refusal(Object message) {
             if (!callers.admits(nodeId)) {
                 return Optional.of(notMember(nodeId));
+            }
+            if (message instanceof StartLeaderElectionRequestProto && callers.declinesLeadership()) {
+                return Optional.of("this manager cannot lead at the moment");
             }
             // Ratis 3.3.0 does not compare the names, so a node that joined again would answer for its former
             // membership, whose votes it has forgotten.

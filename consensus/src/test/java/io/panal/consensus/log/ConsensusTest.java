@@ -193,6 +193,21 @@ class ConsensusTest {
     }
 
     @Test
+    void aMemberThatDeclinesTheLeadershipGetsItByNoTransfer() throws Exception {
+        MemberUnderTest a = cluster.bootstrap("a");
+        MemberUnderTest b = cluster.join("b");
+        b.consensus.declineLeadership(true);
+
+        assertThat(a.consensus.transfer(b.nodeId)).isInstanceOf(ChangeResult.Failed.class);
+        cluster.write("after");
+        assertThat(a.consensus.isLeader()).isTrue();
+
+        b.consensus.declineLeadership(false);
+        a.consensus.transfer(b.nodeId);
+        Cluster.await("the new leader", b.consensus::isLeader);
+    }
+
+    @Test
     void leadershipCanBeTransferredAndTheLeaderCanBeRemoved() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
         MemberUnderTest b = cluster.join("b");

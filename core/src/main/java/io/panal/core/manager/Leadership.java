@@ -9,6 +9,7 @@ import io.panal.core.manager.control.Control;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
 import io.panal.core.manager.dispatcher.Dispatcher;
+import io.panal.core.manager.dispatcher.Liveness;
 import io.panal.core.manager.keys.Secrets;
 import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.orchestrator.Verdicts;
@@ -83,7 +84,7 @@ final class Leadership {
     /// What lasts from term to term.
     ///
     /// @param batches how many batches this node has proposed so far, so that no number is used twice
-    record Inherited(long batches, MemberReconciler members) {}
+    record Inherited(long batches, MemberReconciler members, Liveness liveness) {}
 
     Leadership(Led led, Limits limits, Instant now, Inherited inherited) {
         this.term = led.term();
@@ -98,7 +99,7 @@ final class Leadership {
         this.members = inherited.members();
         members.beginAnew();
         this.time = onwards(led.view(), now);
-        this.dispatcher = new Dispatcher(limits, time(now));
+        this.dispatcher = new Dispatcher(limits, time(now), inherited.liveness());
         dispatcher.leases().creditElection(led.idleTime());
         this.quarantine = dispatcher.quarantine();
     }

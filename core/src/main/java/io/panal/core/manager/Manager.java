@@ -18,6 +18,7 @@ import io.panal.core.manager.ManagerEvent.TooLarge;
 import io.panal.core.manager.ManagerEvent.Woken;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
+import io.panal.core.manager.dispatcher.Liveness;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -33,6 +34,7 @@ import java.util.Optional;
 /// While another node leads, it answers every request as unavailable.
 public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     private final Limits limits;
+    private final Liveness liveness;
     private Optional<Leadership> leadership = Optional.empty();
     private final MemberReconciler members = new MemberReconciler();
     private long batches;
@@ -42,6 +44,11 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     }
 
     public Manager(Limits limits) {
+        this(limits, Liveness.none());
+    }
+
+    public Manager(Limits limits, Liveness liveness) {
+        this.liveness = liveness;
         this.limits = limits;
     }
 
@@ -64,7 +71,8 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         switch (event) {
             case Led led -> {
                 stepDown(Responses.NO_LEADER, effects);
-                leadership = Optional.of(new Leadership(led, limits, now, new Leadership.Inherited(batches, members)));
+                leadership = Optional.of(
+                        new Leadership(led, limits, now, new Leadership.Inherited(batches, members, liveness)));
             }
             case Deposed _ -> stepDown(Responses.NO_LEADER, effects);
             case Abandoned(long batch, String _) ->

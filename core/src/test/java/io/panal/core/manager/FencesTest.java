@@ -10,10 +10,14 @@ import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
+import io.panal.core.manager.dispatcher.LivenessLedger;
+import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
+import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
+import io.panal.core.store.View;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +29,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FencesTest {
     private static final String FENCED = "\"io.panal.fence\": \"true\"";
 
-    private final FakeCluster cluster = FakeCluster.of(2);
+    private Duration uptime = Duration.ZERO;
+    private final LivenessLedger liveness = new LivenessLedger(() -> uptime);
+    private final FakeCluster cluster = FakeCluster.of(2, new Manager(Limits.DEFAULT, liveness));
 
     private static ServiceSpec spec(String labels, String constraint, String mounts) {
         String json = """
@@ -123,6 +129,40 @@ class FencesTest {
         assertThat(after(200).running(old.serviceId())).isEmpty();
         nodeOf(old).ends = true;
         assertThat(after(3).running(old.serviceId())).hasSize(1);
+    }
+
+    private List<ManagerEffect.Grant> renewOutsideTheTurn(Id<Node> node, LeaseRequest request, View committed) {
+        liveness.onRequest(new ManagerEvent.LeasesRequested(node, "session", request), committed);
+        uptime = uptime.plusSeconds(1);
+        return liveness.renewOverdue(committed);
+    }
+
+    @Test
+    void theTurnWaitsForAnInterimRenewalThatItHasNoEventFor() {
+        Task task = running(FENCED);
+        LeaseRequest request = nodeOf(task).leaseRequest().orElseThrow();
+        nodeOf(task).isUp = false;
+
+        assertThat(renewOutsideTheTurn(FakeCluster.MANAGER, request, cluster.view))
+                .isEmpty();
+        assertThat(renewOutsideTheTurn(nodeOf(task).id, request, cluster.view)).hasSize(1);
+
+        uptime = uptime.plusSeconds(32);
+        assertThat(Fences.isSilenced(task, after(60).view)).isFalse();
+        uptime = uptime.plusSeconds(1);
+        assertThat(Fences.isSilenced(task, after(2).view)).isTrue();
+    }
+
+    @Test
+    void aLeaseThatAnUncommittedTurnEndsGetsNoInterimRenewal() {
+        Task task = running(FENCED);
+        LeaseRequest request = nodeOf(task).leaseRequest().orElseThrow();
+        View beforeTheTurn = cluster.view;
+        nodeOf(task).isUp = false;
+
+        assertThat(Fences.isSilenced(task, after(35).view)).isTrue();
+
+        assertThat(renewOutsideTheTurn(nodeOf(task).id, request, beforeTheTurn)).isEmpty();
     }
 
     @Test

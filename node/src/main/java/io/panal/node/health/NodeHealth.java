@@ -134,9 +134,9 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
             case ManagerRuntime.ACTOR ->
                 Condition.critical(
                         Kind.LEADER,
-                        "a turn of the leader takes more than %d s, and no task is started or replaced meanwhile"
+                        "a turn of the leader takes more than %d s, and no task is started or replaced until it ends or another manager leads"
                                 .formatted(seconds),
-                        "undo the last large change, or give the managers more processors and memory; the leader's log says where it works. `systemctl restart panal` there lets another manager lead");
+                        "undo the last large change, or give the managers more processors and memory; that manager's log says where it works. `systemctl restart panal` there ends the turn");
             case ManagerRuntime.COMMITS ->
                 Condition.critical(
                         Kind.LEADER,

@@ -32,6 +32,7 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
 import io.panal.core.manager.scaler.LoadHistory;
+import io.panal.core.manager.turn.Limits;
 import io.panal.core.member.SessionAdmission;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
@@ -102,6 +103,8 @@ public final class ManagerRuntime implements AutoCloseable {
     /// An image has some dozens of layers, and a node asks about some hundreds of images at a time.
     private static final int IMAGES_BYTES_MAX = 1 << 20;
 
+    /// A node with fenced tasks decodes so much without waiting for other nodes: enough to ask for its leases.
+    private static final int LEASES_BYTES_MAX = 256 << 10;
     /// Enough for all routes of a swarm.
     private static final int LOAD_BYTES_MAX = 1 << 20;
 
@@ -116,7 +119,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     private static final String NOT_LEADER = "this manager is no longer the leader";
 
-    private static final String OVERLOADED = "the leader has more waiting than it can handle: try again later";
+    static final String OVERLOADED = "the leader has more waiting than it can handle: try again later";
 
     /// A node's message waits so long for room in a mailbox. Then its session ends, and the next one begins with
     /// the node's full state.
@@ -128,6 +131,9 @@ public final class ManagerRuntime implements AutoCloseable {
     private final ActorLoop<ManagerEvent, ManagerEffect> loop;
     private final SharingRuntime sharing;
     private final MemberWork members;
+    private final SharedLiveness liveness;
+    private final Backpressure backpressure;
+    private final TurnWatchdog watchdog;
     private final SessionAdmission admission;
     private final Stopwatch uptime = Stopwatch.started();
     private final SecureRandom random = new SecureRandom();
@@ -158,7 +164,11 @@ public final class ManagerRuntime implements AutoCloseable {
     private record SessionOrders(NodeSession node, LastOrders last) {}
 
     /// The time of the last batch, and how far it was ahead of the clock.
-    private record Stamp(Instant time, Duration ahead) {}
+    private record Stamp(Instant time, Duration ahead) {
+        Instant timeAt(Instant clock) {
+            return new SteadyTime(time, ahead).at(clock);
+        }
+    }
 
     /// How the leader changes the log and its members.
     interface Log {
@@ -180,15 +190,22 @@ public final class ManagerRuntime implements AutoCloseable {
         this.self = self;
         this.state = state;
         this.log = log;
+        this.liveness = new SharedLiveness(state, this::findSession);
+        this.backpressure = new Backpressure(state, liveness);
         ActorLoop.Timekeeping<ManagerEvent> timekeeping =
                 new ActorLoop.Timekeeping<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new);
-        this.loop = new ActorLoop<>(ACTOR, new Manager(), timekeeping, this::perform, broken)
+        this.loop = new ActorLoop<>(ACTOR, new Manager(Limits.DEFAULT, liveness), timekeeping, this::perform, broken)
                 .recordCpuTimesIn(turnCpuTimes)
                 .start();
         this.members = new MemberWork(log::member, loop::tell);
         this.admission = new SessionAdmission(self);
-        this.sharing = new SharingRuntime(
-                state, session -> Optional.ofNullable(sessions.get(session)).map(SessionOrders::node), broken);
+        this.sharing = new SharingRuntime(state, this::findSession, broken);
+        this.watchdog = new TurnWatchdog(this, loop, log, liveness);
+        watchdog.start();
+    }
+
+    private Optional<NodeSession> findSession(String session) {
+        return Optional.ofNullable(sessions.get(session)).map(SessionOrders::node);
     }
 
     boolean isLeading() {
@@ -277,6 +294,9 @@ public final class ManagerRuntime implements AutoCloseable {
         ArrayBlockingQueue<Response> response = new ArrayBlockingQueue<>(1);
         waiting.put(request, response);
         try {
+            if (watchdog.isResigning()) {
+                return Responses.RESIGNING;
+            }
             Deadline end = Deadline.after(timeout);
             Optional<Id<Node>> demoted = demotedBy(command, state.view());
             if (demoted.isPresent() && members.isNeeded(demoted.get())) {
@@ -287,9 +307,17 @@ public final class ManagerRuntime implements AutoCloseable {
             }
             Optional<Response> given =
                     Optional.ofNullable(response.poll(end.left().toNanos(), TimeUnit.NANOSECONDS));
-            return given.orElseGet(() -> new Response.Unavailable("context deadline exceeded"));
+            return given.orElseGet(
+                    () -> watchdog.isStuck() ? Responses.STUCK : new Response.Unavailable("context deadline exceeded"));
         } finally {
             waiting.remove(request);
+        }
+    }
+
+    /// Responds to all waiting requests in place of the stuck actor.
+    void failWaitingRequests() {
+        for (ArrayBlockingQueue<Response> response : waiting.values()) {
+            boolean _ = response.offer(Responses.STUCK);
         }
     }
 
@@ -303,17 +331,23 @@ public final class ManagerRuntime implements AutoCloseable {
     /// slows the node down.
     void received(NodeSession from, byte[] message) {
         Id<Node> node = new Id<>(from.peer().nodeId());
+        if (backpressure.isDegraded(from) && !loop.isCongested() && !watchdog.isStuck()) {
+            from.close("the leader has dropped messages while it was behind");
+            return;
+        }
         try {
             Codec.Measured measured = Codec.BINARY.measure(message);
             int bytes = measured.memoryBytes();
-            if (!decoded.tryAcquire(bytes, ROOM_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-                from.close(OVERLOADED);
+            Backpressure.Room room = timeout -> decoded.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            boolean hasRoom = room.tryAcquire(Duration.ZERO);
+            boolean isExempt = !hasRoom && bytes <= LEASES_BYTES_MAX && backpressure.holdsLeases(from);
+            if (!hasRoom && !isExempt && !backpressure.await(from, room)) {
                 return;
             }
             try {
                 handle(from, node, measured.read(Upward.class), bytes);
             } finally {
-                decoded.release(bytes);
+                decoded.release(isExempt ? 0 : bytes);
             }
         } catch (RuntimeException malformed) {
             nodeLog.log(WARNING, "message refused node=" + node, () -> "reason=" + malformed.getMessage());
@@ -324,13 +358,9 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    /// @return false if the session has ended instead
+    /// @return false if the event is dropped, and the session ends now or later
     private boolean pass(NodeSession from, ManagerEvent event, int bytes) throws InterruptedException {
-        boolean isPassed = loop.offer(event, bytes, ROOM_TIMEOUT);
-        if (!isPassed) {
-            from.close(OVERLOADED);
-        }
-        return isPassed;
+        return backpressure.enqueue(from, timeout -> loop.offer(event, bytes, timeout));
     }
 
     /// @param bytes what the message takes in memory
@@ -352,6 +382,7 @@ public final class ManagerRuntime implements AutoCloseable {
         switch (content) {
             case Upward.Hello _ -> throw new IllegalStateException("greeted above");
             case Upward.Heartbeat(Optional<Instant> clock) -> {
+                liveness.onHeartbeat(node);
                 clock.ifPresent(time -> tellSurroundings(from, session, time));
                 synchronized (admission) {
                     admission.heartbeatReceived(node, session.session(), Instant.EPOCH.plus(uptime.elapsed()));
@@ -374,8 +405,11 @@ public final class ManagerRuntime implements AutoCloseable {
                 nodeLog.log(WARNING, "message about load refused, too long node=" + node, () -> "bytes=" + bytes);
             case Upward.OfLoad(LoadReport report) ->
                 pass(from, new ManagerEvent.LoadReported(node, session.session(), report), bytes);
-            case Upward.OfLeases(var request) ->
-                pass(from, new ManagerEvent.LeasesRequested(node, session.session(), request), bytes);
+            case Upward.OfLeases(var request) -> {
+                var event = new ManagerEvent.LeasesRequested(node, session.session(), request);
+                liveness.onRequest(event);
+                pass(from, event, bytes);
+            }
             case Upward.Connected(long generation) ->
                 pass(from, new ManagerEvent.Connected(node, session.session(), generation), bytes);
             case Upward.Hosts hosts
@@ -428,14 +462,19 @@ public final class ManagerRuntime implements AutoCloseable {
     /// The state for [io.panal.core.health.Problems]. It needs nothing of the actor, which may be stuck.
     Observation observe() {
         Instant now = Instant.now();
-        Stamp last = stamp;
+
         return new Observation(
                 state.view(),
                 self,
                 now,
-                Duration.between(now, new SteadyTime(last.time(), last.ahead()).at(now)),
+                Duration.between(now, stamp.timeAt(now)),
                 quarantined,
                 isLeading() ? traffic : Map.of());
+    }
+
+    /// Returns the time that a turn would have now.
+    Instant leaderTime() {
+        return stamp.timeAt(Instant.now());
     }
 
     /// Runs a node's request on its own thread. Closes the session if the node has too many requests open, so that
@@ -501,6 +540,7 @@ public final class ManagerRuntime implements AutoCloseable {
             from.close(NOT_LEADER);
             return;
         }
+        liveness.onHeartbeat(node);
         from.send(Codec.BINARY.write(new Downward.Welcome(session)));
         String address = hello.address().isEmpty() ? from.remoteAddress() : hello.address();
         pass(from, new ManagerEvent.SessionOpened(node, session, hello.description(), address, hello.report()), bytes);
@@ -591,6 +631,7 @@ public final class ManagerRuntime implements AutoCloseable {
     }
 
     void sessionClosed(NodeSession from) {
+        backpressure.onClosed(from);
         Opened session = opened.remove(from);
         if (session != null) {
             synchronized (admission) {
@@ -650,9 +691,7 @@ public final class ManagerRuntime implements AutoCloseable {
                     recipient.node().send(Codec.BINARY.write(recipient.last().told(session, assignments)));
                 }
             }
-            case ManagerEffect.Grant(String session, var leases) ->
-                Optional.ofNullable(sessions.get(session))
-                        .ifPresent(to -> to.node().send(Codec.BINARY.write(new Downward.OfLeases(leases))));
+            case ManagerEffect.Grant grant -> liveness.send(grant);
             case ManagerEffect.EndSession(Id<Node> _, String session, String reason) ->
                 Optional.ofNullable(sessions.get(session))
                         .ifPresent(to -> to.node().close(reason));
@@ -688,6 +727,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     @Override
     public void close() {
+        watchdog.close();
         loop.close();
         commit.ifPresent(Waits.Work::close);
         sharing.close();

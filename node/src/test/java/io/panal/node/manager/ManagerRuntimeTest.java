@@ -9,14 +9,18 @@ import io.panal.consensus.link.ByteStream;
 import io.panal.consensus.link.NodeSession;
 import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.Submission;
+import io.panal.core.agent.Downward;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
 import io.panal.core.codec.Codec;
+import io.panal.core.fence.LeaseGrant;
+import io.panal.core.fence.LeaseRequest;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.store.Batch;
@@ -33,6 +37,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.logging.Logger;
@@ -51,8 +57,9 @@ class ManagerRuntimeTest {
     private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, log, _ -> {});
     private final Told session = new Told();
 
-    /// Never commits anything.
+    /// Commits nothing by itself.
     private static final class SilentLog implements ManagerRuntime.Log {
+        private final BlockingQueue<Consumer<Submission>> interimProposals = new LinkedBlockingQueue<>();
         private volatile Runnable whenAsked = () -> {};
 
         @Override
@@ -61,7 +68,11 @@ class ManagerRuntimeTest {
         }
 
         @Override
-        public void submit(long term, byte[] entry, Consumer<Submission> outcome) {}
+        public void submit(long term, byte[] entry, Consumer<Submission> outcome) {
+            if (!Thread.currentThread().getName().equals(ManagerRuntime.ACTOR)) {
+                interimProposals.add(outcome);
+            }
+        }
 
         @Override
         public Optional<Consensus> member() {
@@ -71,6 +82,7 @@ class ManagerRuntimeTest {
     }
 
     private static final class Told implements NodeSession {
+        private final List<LeaseGrant> grants = Collections.synchronizedList(new ArrayList<>());
         private final List<String> closed = Collections.synchronizedList(new ArrayList<>());
         /// The leader's actor stands still when it ends this session while a test holds this.
         private final ReentrantLock closing = new ReentrantLock();
@@ -87,6 +99,9 @@ class ManagerRuntimeTest {
 
         @Override
         public boolean send(byte[] message) {
+            if (Codec.BINARY.read(message, Downward.class) instanceof Downward.OfLeases(LeaseGrant grant)) {
+                grants.add(grant);
+            }
             return closed.isEmpty();
         }
 
@@ -166,6 +181,40 @@ class ManagerRuntimeTest {
             Thread.sleep(10);
         }
         assertThat(session.closed).hasSize(beats).containsOnly("this manager does not know the session");
+    }
+
+    @Test
+    @Timeout(120)
+    void aFullMailboxDelaysNoLeaseAndOnlyACommitRenewsIt() throws InterruptedException {
+        var origin = new Task.Origin(new Id<>("db"), 1, new Id<>("revision"), 0);
+        Task task = Task.created(new Id<>("task"), origin, TaskState.RUNNING, Instant.EPOCH)
+                .assignedTo(LOUD, Instant.EPOCH)
+                .withFence(Optional.of(new Task.Fence("db", 1, true)));
+        var request = new Upward.OfLeases(
+                new LeaseRequest(Duration.ZERO, List.of(new LeaseRequest.Holder(task.id(), 1)), false));
+        session.closing.lock();
+        try {
+            runtime.led(2, Duration.ZERO);
+            state.apply(2, 2, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(new Change.Put(task)))));
+            for (int i = 0; i < 50_000; i++) {
+                say(new Upward.Heartbeat());
+            }
+
+            say(request);
+            log.interimProposals.take().accept(new Submission.NotLeader(Optional.empty()));
+            assertThat(session.grants).isEmpty();
+            say(request);
+            log.interimProposals.take().accept(new Submission.Committed(3));
+
+            assertThat(session.grants).flatExtracting(LeaseGrant::renewed).containsExactly(task.id());
+            assertThat(session.closed).isEmpty();
+        } finally {
+            session.closing.unlock();
+        }
+        while (!session.closed.contains("the leader has dropped messages while it was behind")) {
+            say(new Upward.Heartbeat());
+            Thread.sleep(10);
+        }
     }
 
     /// As objects, a message of 8 MB with such values would not fit into a small leader.

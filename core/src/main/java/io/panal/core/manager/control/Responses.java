@@ -11,6 +11,15 @@ public final class Responses {
             "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that"
                     + " too few managers are online. Make sure more than half of the managers are online.");
 
+    /// Responds to a request that may be the cause of a stuck turn, in words on which no client repeats it.
+    public static final Response.Unavailable STUCK = new Response.Unavailable(
+            "the leader is stuck on this request or on other work, and the request may or may not take effect:"
+                    + " run `panal doctor`, and check the result before you repeat it");
+
+    /// Responds to a request that a stuck leader has not accepted.
+    public static final Response.Unavailable RESIGNING = new Response.Unavailable(
+            "the leader is stuck and is giving up its leadership, so this request has changed nothing: try again");
+
     /// Docker's message if a change is too large for one entry of the log.
     public static final Response TOO_LARGE = new Response.Unavailable(
             "rpc error: code = Unknown desc = raft: raft message is too large and can't be sent");

@@ -66,7 +66,8 @@ public final class Dispatcher {
     private final NavigableSet<Id<Node>> quiet = new TreeSet<>();
 
     private final Inbox inbox = new Inbox();
-    private final LeaseGrants leases = new LeaseGrants();
+    private final LeaseGrants leases;
+    private final Liveness liveness;
     private final UnclaimedVolumes unclaimed = new UnclaimedVolumes();
     private final List<ManagerEffect> partings = new ArrayList<>();
     private final Quarantine quarantine = new Quarantine();
@@ -88,6 +89,12 @@ public final class Dispatcher {
 
     /// @param began when this node became the leader; nodes count as silent from then on at the earliest
     public Dispatcher(Limits limits, Instant began) {
+        this(limits, began, Liveness.none());
+    }
+
+    public Dispatcher(Limits limits, Instant began, Liveness liveness) {
+        this.liveness = liveness;
+        this.leases = new LeaseGrants(liveness);
         this.limits = limits;
         this.watched = began;
         this.resumed = began;
@@ -301,6 +308,9 @@ public final class Dispatcher {
                 orphan(node, turn, most);
                 noteExpiry(node, turn);
             } else if (dead.contains(node.id()) || !deadline(node, grace, view).isAfter(turn.now())) {
+                if (creditQueuedHeartbeat(node.id(), grace, turn.now())) {
+                    continue;
+                }
                 Node down = node.heard(Node.State.DOWN, node.isInPlannedStop() ? STOPPED : SILENT);
                 boolean mayHaveStopped = followsPlannedStop.orElse(false)
                         && !lastHeard.containsKey(node.id())
@@ -314,6 +324,14 @@ public final class Dispatcher {
             }
         }
         return true;
+    }
+
+    /// Counts a heartbeat that still waits behind slow turns, and returns whether it shows that the node is alive.
+    private boolean creditQueuedHeartbeat(Id<Node> node, Duration grace, Instant now) {
+        Duration ageMax = dead.contains(node) ? limits.silence() : grace;
+        Optional<Duration> recent = liveness.heartbeatAge(node).filter(age -> age.compareTo(ageMax) < 0);
+        recent.ifPresent(age -> lastHeard.merge(node, now.minus(age), Dispatcher::later));
+        return recent.isPresent();
     }
 
     /// A node with an expired certificate cannot connect to say so. The note goes if the leader's clock was wrong.

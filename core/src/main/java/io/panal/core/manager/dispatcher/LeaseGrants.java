@@ -38,6 +38,7 @@ public final class LeaseGrants {
     private final NavigableMap<Id<Node>, ManagerEvent.LeasesRequested> requests = new TreeMap<>();
     private final NavigableMap<Id<Task>, LeaseEnd> ends = new TreeMap<>();
     private final List<ManagerEffect> unconfirmed = new ArrayList<>();
+    private final Liveness liveness;
     private Instant grantAt = Instant.EPOCH;
     private Instant checkAt = Instant.EPOCH;
     private Duration electionCredit = Duration.ZERO;
@@ -53,13 +54,28 @@ public final class LeaseGrants {
             return new LeaseEnd(grantedAt.plus(lease), grantedBefore.plus(lease).plus(margin));
         }
 
+        /// Returns the end after an interim renewal, which is never an extended one.
+        LeaseEnd renewedAt(Instant at) {
+            return new LeaseEnd(
+                    Collections.max(List.of(expected, at.plus(Fences.LEASE))),
+                    Collections.max(List.of(certain, at.plus(LivenessLedger.RENEWAL_VALIDITY))));
+        }
+
         LeaseEnd plus(Duration shift) {
             return new LeaseEnd(expected.plus(shift), certain.plus(shift));
         }
     }
 
-    /// Keeps only what a node says about its tasks, because it may be hostile.
+    LeaseGrants(Liveness liveness) {
+        this.liveness = liveness;
+    }
+
     public void requested(ManagerEvent.LeasesRequested event, View view) {
+        validate(event, view).ifPresent(valid -> requests.put(event.node(), valid));
+    }
+
+    /// Keeps only what a node says about its tasks, because it may be hostile.
+    static Optional<ManagerEvent.LeasesRequested> validate(ManagerEvent.LeasesRequested event, View view) {
         NavigableMap<Id<Task>, LeaseRequest.Holder> holders = new TreeMap<>();
         for (LeaseRequest.Holder holder : event.request().holders()) {
             view.tasks()
@@ -69,13 +85,14 @@ public final class LeaseGrants {
                             && task.nodeId().equals(Optional.of(event.node())))
                     .ifPresent(task -> holders.put(task.id(), holder));
         }
-        if (!holders.isEmpty()) {
-            var vetted = new LeaseRequest(
-                    event.request().sentAt(),
-                    List.copyOf(holders.values()),
-                    event.request().isExtended());
-            requests.put(event.node(), new ManagerEvent.LeasesRequested(event.node(), event.session(), vetted));
+        if (holders.isEmpty()) {
+            return Optional.empty();
         }
+        var vetted = new LeaseRequest(
+                event.request().sentAt(),
+                List.copyOf(holders.values()),
+                event.request().isExtended());
+        return Optional.of(new ManagerEvent.LeasesRequested(event.node(), event.session(), vetted));
     }
 
     /// Counts the time of the election towards the leases of earlier leaders. Call it before the first turn.
@@ -134,6 +151,7 @@ public final class LeaseGrants {
                 turn.put(leased);
             }
             renewed.add(holder.task());
+            liveness.resumeRenewals(holder.task());
             ends.put(holder.task(), LeaseEnd.of(leased, turn.now(), turn.now()));
             if (leased.fence()
                     .flatMap(Task.Fence::extendedAt)
@@ -146,7 +164,7 @@ public final class LeaseGrants {
     }
 
     /// Returns whether a handover needs the task to end although its node may be unable to stop it.
-    private static boolean isEvicted(Task task, View view) {
+    static boolean isEvicted(Task task, View view) {
         return !task.isDesired()
                 && VolumeClaims.of(task, view).stream()
                         .filter(Volume::isHeld)
@@ -188,13 +206,27 @@ public final class LeaseGrants {
             if (!ends.containsKey(task.id())) {
                 inherit(task, turn);
             }
-            LeaseEnd end = Objects.requireNonNull(ends.get(task.id()));
+            LeaseEnd end = updateEnd(task.id(), turn);
             if (end.certain().isAfter(turn.now()) || turn.isFull()) {
                 checkAt = end.certain().isBefore(checkAt) ? end.certain() : checkAt;
                 continue;
             }
             lapse(task.withFence(task.fence().map(fence -> fence.expired(end.expected()))), view, turn);
         }
+    }
+
+    /// Returns the end of a lease. If it seems over, interim renewals are either counted or stopped.
+    private LeaseEnd updateEnd(Id<Task> task, Turn turn) {
+        LeaseEnd known = Objects.requireNonNull(ends.get(task));
+        if (known.certain().isAfter(turn.now())) {
+            return known;
+        }
+        // In a slow turn this end is too early, which only makes a later turn ask again.
+        LeaseEnd end = liveness.stopRenewalsIfExpired(task)
+                .map(age -> known.renewedAt(turn.now().minus(age)))
+                .orElse(known);
+        ends.put(task, end);
+        return end;
     }
 
     /// Starts to count a lease that this leader has not granted. Each grant follows a commit, so after a blackout

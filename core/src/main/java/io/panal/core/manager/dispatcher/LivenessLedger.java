@@ -1,0 +1,141 @@
+package io.panal.core.manager.dispatcher;
+
+import io.panal.core.fence.Fences;
+import io.panal.core.fence.LeaseGrant;
+import io.panal.core.fence.LeaseRequest;
+import io.panal.core.manager.ManagerEffect.Grant;
+import io.panal.core.manager.ManagerEvent.LeasesRequested;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Task;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Records heartbeats as they arrive, and decides on interim renewals: those that the leader's turn is late for.
+///
+/// An interim renewal changes no object, so it never confirms, lifts or extends a fence. The ledger outlasts terms.
+/// It is not thread-safe, and the views that it gets must be committed and never go back.
+public final class LivenessLedger implements Liveness {
+    /// A task may still act for this long after an interim renewal.
+    static final Duration RENEWAL_VALIDITY = Fences.LEASE.plus(Fences.MARGIN);
+    /// The turn gets this much time to respond to a request itself.
+    private static final Duration TURN_TIMEOUT = Duration.ofSeconds(1);
+
+    private final Supplier<Duration> uptime;
+    private final Map<Id<Node>, Duration> heartbeats = new TreeMap<>();
+    private final Map<Id<Task>, Duration> renewals = new TreeMap<>();
+    private final Set<Id<Task>> stopped = new TreeSet<>();
+    private final Map<String, Pending> pendingBySession = new TreeMap<>();
+    private final Map<String, Duration> newestGrantBySession = new TreeMap<>();
+
+    /// Holds a session's newest request, and since when the session has waited for a grant.
+    private record Pending(LeasesRequested event, Duration since) {}
+
+    /// @param uptime reads the manager's monotonic clock
+    public LivenessLedger(Supplier<Duration> uptime) {
+        this.uptime = uptime;
+    }
+
+    public void onHeartbeat(Id<Node> node) {
+        heartbeats.put(node, uptime.get());
+    }
+
+    public void onRequest(LeasesRequested event, View view) {
+        Pending previous = pendingBySession.remove(event.session());
+        // A daemon that stops would take an interim grant for the refusal of its extended lease.
+        if (!event.request().isExtended()) {
+            Duration since = previous == null ? uptime.get() : previous.since();
+            LeaseGrants.validate(event, view)
+                    .ifPresent(valid -> pendingBySession.put(event.session(), new Pending(valid, since)));
+        }
+    }
+
+    /// Renews the leases that have waited too long for the turn.
+    ///
+    /// @return grants that may be sent only when an entry that is proposed after this call is committed in the
+    ///     view's term. That confirms the leadership, and makes the next leader count the leases from then
+    public List<Grant> renewOverdue(View view) {
+        Duration now = uptime.get();
+        List<Grant> grants = new ArrayList<>();
+        for (Pending pending : List.copyOf(pendingBySession.values())) {
+            if (now.minus(pending.since()).compareTo(TURN_TIMEOUT) >= 0) {
+                pendingBySession.remove(pending.event().session());
+                LeaseGrants.validate(pending.event(), view)
+                        .flatMap(event -> renew(event, view, now))
+                        .ifPresent(grants::add);
+            }
+        }
+        return grants;
+    }
+
+    private Optional<Grant> renew(LeasesRequested event, View view, Duration now) {
+        List<Id<Task>> tasks = event.request().holders().stream()
+                .map(LeaseRequest.Holder::task)
+                .filter(task -> !stopped.contains(task))
+                .filter(task -> !LeaseGrants.isEvicted(view.tasks().require(task), view))
+                .toList();
+        if (tasks.isEmpty() || view.nodes().find(event.node()).isEmpty()) {
+            return Optional.empty();
+        }
+        tasks.forEach(task -> renewals.put(task, now));
+        var leases = new LeaseGrant(event.request().sentAt(), tasks, List.of(), List.of());
+        return Optional.of(new Grant(event.session(), leases));
+    }
+
+    /// Records a grant of either kind, and returns what to send for it.
+    ///
+    /// A node counts a lease from the last grant that it gets. So a grant that a newer one has overtaken loses its
+    /// renewals: after a long turn, they would end the leases at once.
+    public LeaseGrant prepareToSend(Grant grant) {
+        LeaseGrant leases = grant.leases();
+        Duration newest = newestGrantBySession.getOrDefault(grant.session(), leases.sentAt());
+        if (leases.sentAt().compareTo(newest) < 0) {
+            return new LeaseGrant(leases.sentAt(), List.of(), leases.released(), List.of());
+        }
+        newestGrantBySession.put(grant.session(), leases.sentAt());
+        Pending pending = pendingBySession.get(grant.session());
+        if (pending != null && pending.event().request().sentAt().compareTo(leases.sentAt()) <= 0) {
+            pendingBySession.remove(grant.session());
+        }
+        return leases;
+    }
+
+    /// Forgets ended tasks, removed nodes and closed sessions.
+    public void prune(View view, Predicate<String> isSessionOpen) {
+        Predicate<Id<Task>> hasEnded =
+                id -> view.tasks().find(id).map(Task::isEnded).orElse(true);
+        renewals.keySet().removeIf(hasEnded);
+        stopped.removeIf(hasEnded);
+        heartbeats.keySet().removeIf(node -> view.nodes().find(node).isEmpty());
+        pendingBySession.keySet().removeIf(isSessionOpen.negate());
+        newestGrantBySession.keySet().removeIf(isSessionOpen.negate());
+    }
+
+    @Override
+    public Optional<Duration> heartbeatAge(Id<Node> node) {
+        return Optional.ofNullable(heartbeats.get(node)).map(uptime.get()::minus);
+    }
+
+    @Override
+    public Optional<Duration> stopRenewalsIfExpired(Id<Task> task) {
+        Optional<Duration> age = Optional.ofNullable(renewals.get(task)).map(uptime.get()::minus);
+        if (age.isEmpty() || age.get().compareTo(RENEWAL_VALIDITY) >= 0) {
+            stopped.add(task);
+        }
+        return age;
+    }
+
+    @Override
+    public void resumeRenewals(Id<Task> task) {
+        stopped.remove(task);
+    }
+}

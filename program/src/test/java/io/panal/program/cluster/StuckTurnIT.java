@@ -1,0 +1,154 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.jdi.Bootstrap;
+import com.sun.jdi.VirtualMachine;
+import com.sun.jdi.request.EventRequest;
+import io.panal.core.manager.control.Control;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// A debugger holds the leader's thread inside a request, while each node runs a fenced task.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class StuckTurnIT {
+    private static final List<String> MACHINES = List.of("one", "two", "three");
+    private static final String DEBUG_PORT = "5005";
+
+    private final Place place = Place.make();
+    private ImageRegistry registry;
+    private List<String> processes;
+
+    @BeforeAll
+    void deploy() throws Exception {
+        place.create("one", "two", "three");
+        registry = ImageRegistry.in(place, "busybox");
+        String control = Files.readString(Path.of("..", "setup", "machine-daemon"));
+        on("one", "set -- debug %s:%s\n%s".formatted(place.address("one"), DEBUG_PORT, control));
+        Eventually.asserted(() -> on("one", "docker info"));
+        on("one", "docker swarm init --advertise-addr " + place.address("one"));
+        String token = on("one", "docker swarm join-token -q worker");
+        for (String worker : List.of("two", "three")) {
+            on(worker, "docker swarm join --token %s %s:2377".formatted(token, place.address("one")));
+        }
+        on(
+                "one",
+                "docker service create -d --name db --mode global --label io.panal.fence=true %s sleep 100000"
+                        .formatted(registry.image("busybox")));
+        Eventually.is("the tasks", "3/3", () -> on("one", "docker service ls --format {{.Replicas}}"));
+        processes = listProcesses();
+    }
+
+    @AfterAll
+    void remove() {
+        if (registry != null) {
+            registry.close();
+        }
+        place.close();
+    }
+
+    @Test
+    @Order(1)
+    void theOnlyManagerRenewsLeasesDuringAStuckTurn() throws Exception {
+        VirtualMachine debugger = holdNextRequest();
+        try {
+            assertThat(createConfig("one", "late")).contains("the leader is stuck on this request");
+            assertThat(place.inside("one", "panal doctor").said()).contains("a turn of the leader takes more than");
+            assertProcessesSurvive(Duration.ofSeconds(Long.getLong("panal.stall", 75)));
+        } finally {
+            debugger.dispose();
+        }
+
+        Eventually.is("the configs", "late", this::listConfigs);
+        assertNothingWasGivenUp();
+        on("one", "docker config rm late");
+    }
+
+    @Test
+    @Order(2)
+    void aStuckLeaderHandsOverAndItsRequestIsNeitherRepeatedNorCommitted() throws Exception {
+        on("one", "docker node promote two three");
+        Eventually.asserted(
+                () -> assertThat(listManagers()).containsOnly("one Leader", "two Reachable", "three Reachable"));
+        VirtualMachine debugger = holdNextRequest();
+        try {
+            assertThat(createConfig("two", "poison")).contains("the leader is stuck on this request");
+            Eventually.asserted(() -> assertThat(listManagers()).containsAnyOf("two Leader", "three Leader"));
+            createConfig("one", "next");
+            assertProcessesSurvive(Duration.ofSeconds(35));
+            assertThat(place.inside("two", "panal doctor").said()).contains("a turn of the leader takes more than");
+        } finally {
+            debugger.dispose();
+        }
+
+        assertNothingWasGivenUp();
+        assertThat(listConfigs()).isEqualTo("next");
+    }
+
+    private VirtualMachine holdNextRequest() throws Exception {
+        var connector = Bootstrap.virtualMachineManager().attachingConnectors().stream()
+                .filter(candidate -> candidate.name().equals("com.sun.jdi.SocketAttach"))
+                .findFirst()
+                .orElseThrow();
+        var arguments = connector.defaultArguments();
+        arguments.get("hostname").setValue(place.address("one"));
+        arguments.get("port").setValue(DEBUG_PORT);
+        VirtualMachine daemon = connector.attach(arguments);
+        for (var method :
+                daemon.classesByName(Control.class.getName()).getFirst().methodsByName("apply")) {
+            var breakpoint = daemon.eventRequestManager().createBreakpointRequest(method.location());
+            breakpoint.setSuspendPolicy(EventRequest.SUSPEND_EVENT_THREAD);
+            breakpoint.enable();
+        }
+        return daemon;
+    }
+
+    private void assertNothingWasGivenUp() throws InterruptedException {
+        assertProcessesSurvive(Duration.ofSeconds(20));
+        // A node that was down for a moment would have a second task.
+        assertThat(on("one", "docker service ps db --format {{.DesiredState}}").lines())
+                .containsExactly("Running", "Running", "Running");
+        assertThat(on("one", "docker node ls --format {{.Status}}").lines()).containsOnly("Ready");
+    }
+
+    /// The period is the input of the test: nothing may happen in it.
+    private void assertProcessesSurvive(Duration period) throws InterruptedException {
+        Thread.sleep(period);
+        assertThat(listProcesses()).isEqualTo(processes);
+    }
+
+    private List<String> listProcesses() {
+        return MACHINES.stream()
+                .map(machine -> on(machine, "ls /run/panal/fences/*.lease && pgrep -xf 'sleep 100000'"))
+                .toList();
+    }
+
+    private List<String> listManagers() {
+        return on("two", "docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'")
+                .lines()
+                .toList();
+    }
+
+    private String createConfig(String machine, String name) {
+        return place.inside(machine, "echo content | docker config create %s -".formatted(name))
+                .said();
+    }
+
+    private String listConfigs() {
+        return on("one", "docker config ls --format {{.Name}}");
+    }
+
+    private String on(String machine, String script) {
+        return place.inside(machine, script).must();
+    }
+}
