@@ -22,7 +22,7 @@ final class ConnectionLimits {
     private final ClientLimits.Connections limits;
     private final Budget fresh;
     private final Budget used;
-    private final Budget memory = new Budget(2 * Budget.memoryBytes());
+    private final Budget memory = Budget.ofMemory("HTTP clients", 2, 1);
     /// Trusted connections with a request in progress.
     private int busy;
 

@@ -266,6 +266,24 @@ class StandbysTest {
     }
 
     @Test
+    void roundsEndWithTheServiceAfterItsLastWritesAndResumeWithIt() {
+        deploy(MANUAL);
+        panal(0, "service rm db");
+        pass(120);
+        Standby last = user.volume("rows").standby().orElseThrow();
+        assertThat(last.copy().orElseThrow().at())
+                .isAfterOrEqualTo(user.volume("rows").standbys().lastWriteAt().orElseThrow());
+
+        pass(600);
+        assertThat(user.volume("rows").standby()).contains(last);
+        assertThat(user.problems()).isEmpty();
+
+        deploy(MANUAL);
+        pass(30);
+        assertThat(user.volume("rows").standby().orElseThrow().copy()).isNotEqualTo(last.copy());
+    }
+
+    @Test
     void aRecoveryUsesTheStandby() {
         deploy(MANUAL, "log");
         String second = name(standby());

@@ -69,6 +69,7 @@ class StrangersFilesTest {
                         // The daemon's own files:
                         "Journal.replay",
                         "StoredSums.retain",
+                        "StoredSums.take",
                         "StepImages.files",
                         "HostMounts.countMounts",
                         "Exports.files",

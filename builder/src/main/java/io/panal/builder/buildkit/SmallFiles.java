@@ -25,7 +25,8 @@ final class SmallFiles {
 
     static SmallFiles of(Path archive) throws IOException {
         SmallFiles files = new SmallFiles();
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(archive))) {
+        try (files.budget;
+                InputStream in = new BufferedInputStream(Files.newInputStream(archive))) {
             TarReader tar = new TarReader(in);
             for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
                 files.add(next.get(), tar);

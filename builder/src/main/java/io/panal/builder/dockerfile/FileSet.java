@@ -25,6 +25,7 @@ final class FileSet implements AutoCloseable {
     private static final int MOST_LINKS = 40;
 
     private final FileChannel channel;
+    private final ListBudget budget = new ListBudget();
     private final TreeMap<String, Placed> files = new TreeMap<>();
 
     /// @param entry shares its name with the set's key, and its owner with the file before, to save memory
@@ -39,13 +40,13 @@ final class FileSet implements AutoCloseable {
         FileSet set = new FileSet(FileChannel.open(archive));
         try (InputStream in = new BufferedInputStream(Channels.newInputStream(FileChannel.open(archive)), 1 << 16)) {
             TarReader tar = new TarReader(in);
-            var budget = new ListBudget(Runtime.getRuntime().maxMemory() / 3);
+
             TarEntry.Owner owner = TarEntry.Owner.ROOT;
             for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
                 owner = owner.equals(next.get().owner()) ? owner : next.get().owner();
                 TarEntry entry =
                         next.get().called(FileNames.clean(next.get().name())).ownedBy(owner);
-                budget.spend(entry.name(), entry.link(), entry.capabilities());
+                set.budget.spend(entry.name(), entry.link(), entry.capabilities());
                 set.files.put(entry.name(), new Placed(entry, tar.position()));
             }
         } catch (IOException | RuntimeException failed) {
@@ -176,6 +177,7 @@ final class FileSet implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        budget.close();
         channel.close();
     }
 

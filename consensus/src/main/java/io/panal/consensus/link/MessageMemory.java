@@ -1,10 +1,11 @@
 package io.panal.consensus.link;
 
 import io.panal.consensus.identity.NodeName;
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryOwner;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerStreamTracer;
@@ -21,13 +22,22 @@ final class MessageMemory extends ServerStreamTracer.Factory {
 
     private static final long BYTES_PER_CALL = 4 << 10;
 
-    private final long sumMax = Math.max(32 << 20, Runtime.getRuntime().maxMemory() / 4);
-    private final AtomicLong sum = new AtomicLong();
+    private final long sumMax = Math.max(32 << 20, MemoryAccount.OF_DAEMON.capacityBytes() / 2);
+    private final MemoryAccount.Claim memory =
+            MemoryAccount.OF_DAEMON.open(new MemoryOwner("other nodes", 100), "the messages");
     private final Map<String, Long> held = new ConcurrentHashMap<>();
+    private long sum;
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
         return method.startsWith(LinkProtocol.SERVICE + "/") ? new Call() : new ServerStreamTracer() {};
+    }
+
+    /// Charges the account even if it is full: other work must yield, so that no tenant can end a node's session.
+    private synchronized long addToSum(long change) {
+        sum += change;
+        memory.resize(sum);
+        return sum;
     }
 
     /// gRPC calls this for one message after the other, and then once for the end.
@@ -71,7 +81,7 @@ final class MessageMemory extends ServerStreamTracer.Factory {
             long all = Optional.ofNullable(held.merge(
                             node.get(), change, (previous, more) -> previous + more == 0 ? null : previous + more))
                     .orElse(0L);
-            long most = sum.addAndGet(change) > sumMax
+            long most = addToSum(change) > sumMax
                     ? Math.min(BYTES_PER_NODE, sumMax / Math.max(1, held.size()))
                     : BYTES_PER_NODE;
             if (change > 0 && all > most) {

@@ -41,11 +41,11 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places
     /// @param holder keeps the large files in the store until it is closed
     /// @param smallFiles is created
     /// @throws IOException if the stream is no archive
-    static ArchiveFiles receive(InputStream archive, ImageStore store, ImageImport holder, Path smallFiles)
+    static ArchiveFiles receive(
+            InputStream archive, ImageStore store, ImageImport holder, Path smallFiles, ListBudget budget)
             throws IOException {
         Map<String, Place> places = new HashMap<>();
         try (OutputStream small = new BufferedOutputStream(Files.newOutputStream(smallFiles))) {
-            var budget = new ListBudget();
             long smallBytes = 0;
             TarReader reader = new TarReader(archive);
             for (Optional<TarEntry> next = reader.next(); next.isPresent(); next = reader.next()) {

@@ -5,6 +5,7 @@ import io.panal.containers.store.ImageImport;
 import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
+import io.panal.images.archive.ListBudget;
 import io.panal.images.manifest.ConfigurationDocument;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.LimitedJson;
@@ -61,8 +62,9 @@ public final class ArchiveLoad {
     /// @throws IOException if the archive contains no images, with a message for the user
     public static List<Loaded> load(ImageStore store, InputStream archive, Path scratch, Platform platform)
             throws IOException {
-        try (ImageImport holder = store.begin()) {
-            ArchiveFiles files = ArchiveFiles.receive(archive, store, holder, scratch);
+        try (ImageImport holder = store.begin();
+                var budget = new ListBudget()) {
+            ArchiveFiles files = ArchiveFiles.receive(archive, store, holder, scratch, budget);
             // A compressed archive's checksum comes after its last file.
             archive.transferTo(OutputStream.nullOutputStream());
             return load(store, files, platform);

@@ -1,8 +1,11 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containers.logs.LogStream;
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryOwner;
 import io.panal.kernel.system.Held;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
@@ -17,6 +20,15 @@ final class OutputBuffer {
     /// More than the pipes of an ended process hold: each of its two has at most 1 MiB (`fs.pipe-max-size`).
     /// A child that keeps writing must not fill the memory.
     private static final int MOST_DRAINED_BYTES = 4 * MOST_BYTES;
+    /// A full [MemoryAccount] shrinks the buffer to this size.
+    private static final int GUARANTEED_BYTES = 32 << 10;
+    /// After the process has ended, there is also room for the content of two pipes of the default size.
+    private static final int GUARANTEED_DRAINED_BYTES = 320 << 10;
+    /// The objects around a piece, which may have a single byte.
+    private static final int PIECE_OVERHEAD_BYTES = 40;
+
+    private static final String CUT_OFF =
+            "\npanal: the end of the output may be missing, because the daemon had no memory for it: read faster, or run fewer commands at once\n";
 
     private static final class Piece {
         final LogStream stream;
@@ -32,10 +44,14 @@ final class OutputBuffer {
     private final Condition changed = lock.newCondition();
     private final Queue<Piece> pieces = new ArrayDeque<>();
     private final Runnable drained;
+    private final MemoryOwner owner = MemoryOwner.current();
+    private final MemoryAccount.Claim memory = MemoryAccount.OF_DAEMON.open(owner, "the output");
     private int waitingBytes;
+    private int resumeBelowBytes;
     private boolean full;
     private int mostBytes = MOST_BYTES;
     private boolean ended;
+    private boolean mayBeCutOff;
 
     /// @param drained called when a full buffer has room again
     OutputBuffer(Runnable drained) {
@@ -49,12 +65,31 @@ final class OutputBuffer {
                 return true;
             }
             pieces.add(new Piece(stream, Arrays.copyOf(bytes, length)));
-            waitingBytes += length;
+            waitingBytes += length + PIECE_OVERHEAD_BYTES;
+            resumeBelowBytes = Math.min(waitingBytes, MOST_BYTES) / 2;
             // It stays full until `drained` is called: the other stream may be paused.
-            full |= waitingBytes >= mostBytes;
+            full |= !claimRoom();
+            memory.resize(waitingBytes);
             changed.signalAll();
             return !full;
         }
+    }
+
+    /// Returns whether the buffer may take another piece.
+    ///
+    /// A running process only has to wait, so its output leaves most of the account to other work.
+    private boolean claimRoom() {
+        if (waitingBytes >= mostBytes) {
+            return false;
+        }
+        if (mostBytes == MOST_DRAINED_BYTES) {
+            // The shim drops what is not read now, so only a user is refused, and never a backup's dump.
+            boolean isGranted = !owner.isUser() || memory.tryResize(waitingBytes, GUARANTEED_DRAINED_BYTES);
+            mayBeCutOff |= !isGranted;
+            return isGranted;
+        }
+        MemoryAccount account = MemoryAccount.OF_DAEMON;
+        return waitingBytes < GUARANTEED_BYTES || account.usedBytes() < account.capacityBytes() / 4;
     }
 
     /// Call this when the process has ended. The buffer then accepts the rest from the pipes, even if the client
@@ -70,6 +105,9 @@ final class OutputBuffer {
     /// Ends the output.
     void end() {
         try (var _ = Held.lock(lock)) {
+            if (mayBeCutOff && !ended) {
+                pieces.add(new Piece(LogStream.STDERR, CUT_OFF.getBytes(StandardCharsets.UTF_8)));
+            }
             ended = true;
             changed.signalAll();
         }
@@ -98,6 +136,8 @@ final class OutputBuffer {
     void discard() {
         try (var _ = Held.lock(lock)) {
             pieces.clear();
+            waitingBytes = 0;
+            memory.close();
             end();
         }
         drained.run();
@@ -112,8 +152,9 @@ final class OutputBuffer {
                 changed.await();
             }
             piece = pieces.isEmpty() ? new Piece(LogStream.STDOUT, new byte[0]) : pieces.remove();
-            waitingBytes -= piece.bytes.length;
-            if (full && waitingBytes < MOST_BYTES / 2) {
+            waitingBytes = Math.max(0, waitingBytes - piece.bytes.length - PIECE_OVERHEAD_BYTES);
+            memory.resize(waitingBytes);
+            if (full && waitingBytes < resumeBelowBytes) {
                 full = false;
                 hasRoomAgain = true;
             }

@@ -44,8 +44,13 @@ record WritableLayer(Path upper, List<Path> lower) {
 
     /// The changes by path, including the directories above each changed file, as `docker diff` lists them.
     List<FileChange> changes() throws IOException {
+        try (var budget = new ListBudget()) {
+            return changes(budget);
+        }
+    }
+
+    private List<FileChange> changes(ListBudget budget) throws IOException {
         Map<String, FileChange.Kind> found = new TreeMap<>();
-        var budget = new ListBudget();
         FileTrees.walk(FileNames.bytes(upper.toString()), (path, file) -> {
             String name = "/" + FileNames.text(path);
             if (path.length > 0 && !OURS.contains(name)) {

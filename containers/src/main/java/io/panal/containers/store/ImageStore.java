@@ -16,6 +16,8 @@ import io.panal.images.manifest.Platform;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryOwner;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.Held;
 import io.panal.kernel.system.OpenFile;
@@ -83,6 +85,8 @@ public final class ImageStore {
     private final Map<String, Described> described = new ConcurrentHashMap<>();
 
     private final long mostMemoryBytes;
+    private final MemoryAccount.Claim memory =
+            MemoryAccount.OF_DAEMON.open(new MemoryOwner("images", 100), "the settings");
 
     /// @param itself the platform's manifest
     private record Described(
@@ -95,7 +99,7 @@ public final class ImageStore {
 
     /// @param data the same directory as for [ContainerdProcess#start]
     public ImageStore(Containerd containerd, Path data) throws IOException {
-        this(containerd, data, Runtime.getRuntime().maxMemory() / 4);
+        this(containerd, data, MemoryAccount.OF_DAEMON.capacityBytes() / 2);
     }
 
     /// @param mostMemoryBytes the memory for the descriptions of all images together
@@ -388,6 +392,7 @@ public final class ImageStore {
                 DeleteImageRequest.newBuilder().setName(name).setSync(true).build();
         Containerd.remove(() -> containerd.images().delete(request));
         described.keySet().retainAll(namesByDigest().keySet());
+        memory.resize(describedBytes());
     }
 
     /// The size of a blob; empty if it is missing or incomplete.
@@ -530,13 +535,16 @@ public final class ImageStore {
     }
 
     private synchronized Described remember(String digest, Described image) throws ContainersException {
-        long used =
-                described.values().stream().mapToLong(Described::memoryBytes).sum();
-        if (!described.containsKey(digest) && used + image.memoryBytes() > mostMemoryBytes) {
+        long bytes = describedBytes() + (described.containsKey(digest) ? 0 : image.memoryBytes());
+        if (bytes > mostMemoryBytes || !memory.tryResize(bytes, mostMemoryBytes / 4)) {
             throw ContainersException.failed("too many images, or too large settings in them, for the daemon's memory: "
                     + "remove images or build cache, or give the daemon more memory with PANAL_DAEMON_HEAP");
         }
         return described.computeIfAbsent(digest, _ -> image);
+    }
+
+    private long describedBytes() {
+        return described.values().stream().mapToLong(Described::memoryBytes).sum();
     }
 
     private boolean isLastName(String name, Descriptor target) {

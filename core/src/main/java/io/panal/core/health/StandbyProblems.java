@@ -208,6 +208,9 @@ final class StandbyProblems {
 
     /// A copy is late when a whole round is missing.
     private Optional<Condition> late() {
+        if (group.isDormant()) {
+            return Optional.empty();
+        }
         Standby standby = group.standby().orElseThrow();
         Optional<Standby.Failure> failure = standby.failure();
         Optional<Instant> copiedAt = group.copy().map(Standby.Copy::at);

@@ -65,6 +65,9 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// is only a note if that container has a limit of its own.
         ///
         /// Find the container with `docker stats`, give its service a memory limit, or add a node.
+        ///
+        /// Or the daemon has refused work in the last five minutes, because its lists or buffers did not fit
+        /// into the heap. Reduce the work that the message names, or raise `PANAL_DAEMON_HEAP`.
         MEMORY,
         /// At most 20 processes are left for containers. New tasks avoid the node.
         ///

@@ -97,6 +97,29 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return volumes.stream().anyMatch(volume -> volume.runningRound().isPresent());
     }
 
+    /// Returns whether no service mounts the volumes any more.
+    public boolean isUnused() {
+        return group.services().isEmpty();
+    }
+
+    /// Returns whether the services were removed, and no further round follows.
+    ///
+    /// A standby that has a copy still gets the last writes of their tasks; one without a copy gets none.
+    public boolean isDormant() {
+        return isUnused()
+                && copy().map(copy -> lastWriteAt()
+                                .filter(last -> !last.isAfter(copy.at()))
+                                .isPresent())
+                        .orElseGet(() -> !replacesCopy());
+    }
+
+    /// Returns whether an earlier standby has a copy, which stays until this one has its own.
+    private boolean replacesCopy() {
+        return volumes.stream()
+                .flatMap(volume -> volume.standbys().previous().stream())
+                .anyMatch(previous -> previous.copy().isPresent());
+    }
+
     /// Returns whether the leader may fail over. A deployer's label cannot accept that loss for another stack.
     public boolean isAutomatic() {
         Set<String> consenting = volumes.stream()

@@ -10,14 +10,20 @@ import io.panal.core.model.User;
 import io.panal.core.store.View;
 import io.panal.core.text.Printable;
 import io.panal.http.Call;
+import io.panal.http.Endpoint;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.crypto.Certificates;
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryExhaustedException;
+import io.panal.kernel.memory.MemoryOwner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
@@ -28,10 +34,33 @@ public final class Caller {
 
     /// The header in which a manager names the caller of a request that it passes on.
     public static final String HEADER = "X-Panal-Caller";
+    /// The header by which that manager says that the caller is no administrator.
+    public static final String DEPLOYER_HEADER = "X-Panal-Deployer";
     private static final int NAME_MAX = 200;
     /// The largest config fits, in base 64.
     private static final int BODY_BYTES_MAX = 1_500_000;
     private static final int BODY_VALUES_MAX = 5_000;
+    /// Smaller documents are covered by what their connection is charged.
+    private static final int UNCHARGED_BYTES_MAX = 32 << 10;
+    /// A document is in memory as bytes, as text and as a tree.
+    private static final int DOCUMENT_COPIES = 3;
+
+    /// The largest buffers of operations whose data a container controls.
+    private static final Map<Operation, Integer> BUFFER_BYTES = Map.of(
+            Operation.CONTAINER_LOGS,
+            128 << 10,
+            Operation.CONTAINER_TOP,
+            4 << 20,
+            Operation.CONTAINER_CHANGES,
+            4 << 20,
+            Operation.CONTAINER_EXPORT,
+            4 << 20,
+            Operation.CONTAINER_COPY_FROM,
+            4 << 20,
+            Operation.CONTAINER_COPY_TO,
+            2 << 20);
+
+    private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(10);
 
     final Call call;
     private final String route;
@@ -39,6 +68,7 @@ public final class Caller {
     private Optional<User> user = Optional.empty();
     private Optional<View> view = Optional.empty();
     private String name = "";
+    private Optional<MemoryAccount.Claim> memory = Optional.empty();
     private ChangedFields changed;
 
     /// Whether its 404 hides something that exists.
@@ -88,6 +118,56 @@ public final class Caller {
             throw new HttpRefusal(
                     413,
                     "a user's request has at most %d bytes and %d values".formatted(BODY_BYTES_MAX, BODY_VALUES_MAX));
+        }
+        // While it waits, the listener's budget pays for the body.
+        boolean _ = chargeDocument(json.length, MEMORY_TIMEOUT);
+    }
+
+    /// Charges a user for the largest JSON document of the present request, until that request ends.
+    ///
+    /// @return false if the document is small, or the caller is an administrator
+    /// @throws HttpRefusal 503 if the [MemoryAccount] has no room
+    public static boolean chargeDocument(long bytes) throws HttpRefusal {
+        return chargeDocument(bytes, Duration.ZERO);
+    }
+
+    private static boolean chargeDocument(long bytes, Duration timeout) throws HttpRefusal {
+        if (bytes <= UNCHARGED_BYTES_MAX || !MemoryOwner.current().isUser()) {
+            return false;
+        }
+        current().claimMemory(DOCUMENT_COPIES * bytes, timeout);
+        return true;
+    }
+
+    private void claimMemory(long bytes, Duration timeout) throws HttpRefusal {
+        MemoryAccount.Claim claim = memory.orElseGet(() -> MemoryAccount.claim("a request"));
+        memory = Optional.of(claim);
+        try {
+            claim.awaitSize(bytes, timeout);
+        } catch (MemoryExhaustedException full) {
+            throw new HttpRefusal(503, String.valueOf(full.getMessage()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new HttpRefusal(503, "the request was interrupted while it waited for memory: try again");
+        }
+    }
+
+    /// Responds to the request, and charges the memory for that to this caller.
+    void respond(Endpoint endpoint, Call allowed) throws IOException {
+        boolean isRelayedUser =
+                isRelayed && call.exchange().header(DEPLOYER_HEADER).isPresent();
+        MemoryOwner owner =
+                isRelayedUser || limited().isPresent() ? MemoryOwner.ofUser(name()) : MemoryOwner.ADMINISTRATOR;
+        try {
+            boolean _ = owner.bind().call(() -> {
+                if (owner.isUser()) {
+                    claimMemory(operation().map(BUFFER_BYTES::get).orElse(0), MEMORY_TIMEOUT);
+                }
+                endpoint.respond(allowed);
+                return true;
+            });
+        } finally {
+            memory.ifPresent(MemoryAccount.Claim::close);
         }
     }
 

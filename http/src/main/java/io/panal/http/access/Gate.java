@@ -79,7 +79,8 @@ public final class Gate {
 
     /// For requests that a manager has let in, and passed on to this node.
     public void admitRelayed(String route, Call call, Endpoint endpoint) throws IOException {
-        audited(new Caller(route, call, true), endpoint);
+        var caller = new Caller(route, call, true);
+        audited(caller, _ -> caller.respond(endpoint, call));
     }
 
     /// For the port of users. No body is read before the key is known.
@@ -101,7 +102,7 @@ public final class Gate {
                                 }
                                 User _ = identify(caller, Optional.of(confirm()));
                                 open.add(caller);
-                                endpoint.respond(allowed(caller));
+                                caller.respond(endpoint, allowed(caller));
                             } finally {
                                 open.remove(caller);
                                 counts.computeIfPresent(user.id(), (_, count) -> count == 1 ? null : count - 1);

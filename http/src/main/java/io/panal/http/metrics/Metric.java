@@ -28,6 +28,12 @@ public enum Metric {
             Type.GAUGE, "", "On managers: CPU time of the longest turn since this manager started"),
     PANAL_LEADER_TURN_CPU_SECONDS(
             Type.HISTOGRAM, "", "On managers: CPU time of each turn, or other event, in the leader's thread"),
+    PANAL_MEMORY_ACCOUNT_LIMIT_BYTES(
+            Type.GAUGE, "", "Heap that the lists and buffers of containers, users and clients may use"),
+    PANAL_MEMORY_ACCOUNT_QUEUED(Type.GAUGE, "", "Standby rounds that wait for memory"),
+    PANAL_MEMORY_ACCOUNT_REFUSALS_TOTAL(
+            Type.COUNTER, "", "Work that has failed because the memory account had no room"),
+    PANAL_MEMORY_ACCOUNT_USED_BYTES(Type.GAUGE, "", "Heap that is claimed from the memory account"),
     PANAL_NETWORK_PROBLEMS(Type.GAUGE, "", "Number of network problems on this node; panal network doctor lists them"),
     PANAL_NODE_CERTIFICATE_END_SECONDS(
             Type.GAUGE, "", "Expiry of this node's certificate in Unix seconds; the node renews it long before"),

@@ -1,22 +1,14 @@
 package io.panal.images.archive;
 
+import io.panal.kernel.memory.MemoryAccount;
 import java.io.IOException;
 
-/// Limits a list of a stranger's files to a part of the heap, so that the request fails and not the daemon.
-public final class ListBudget {
+/// Charges a list of untrusted files to the [MemoryAccount], so that the request fails and not the daemon.
+public final class ListBudget implements AutoCloseable {
     /// The objects around the texts of one file.
     private static final int ENTRY_BYTES = 200;
 
-    private long leftBytes;
-
-    /// A quarter of the heap.
-    public ListBudget() {
-        this(Runtime.getRuntime().maxMemory() / 4);
-    }
-
-    public ListBudget(long bytes) {
-        this.leftBytes = bytes;
-    }
+    private final MemoryAccount.Claim memory = MemoryAccount.claim("the list of files");
 
     /// Counts one file.
     ///
@@ -35,10 +27,12 @@ public final class ListBudget {
     ///
     /// @throws IOException if the list has become too large
     public void spendBytes(long bytes) throws IOException {
-        leftBytes -= bytes;
-        if (leftBytes < 0) {
-            throw new IOException("too many files, or too long names, for the daemon's memory: "
-                    + "use fewer files, or give the daemon more memory with PANAL_DAEMON_HEAP");
-        }
+        memory.take(bytes);
+    }
+
+    /// Returns the memory. The budget can then count a new list.
+    @Override
+    public void close() {
+        memory.close();
     }
 }

@@ -23,8 +23,14 @@ final class ResultPages {
 
     /// @param field the JSON field with the names
     static List<String> all(RegistrySession session, String pathAndQuery, String field) throws IOException {
+        try (var budget = new ListBudget()) {
+            return all(session, pathAndQuery, field, budget);
+        }
+    }
+
+    private static List<String> all(RegistrySession session, String pathAndQuery, String field, ListBudget budget)
+            throws IOException {
         List<String> names = new ArrayList<>();
-        var budget = new ListBudget();
         String next = pathAndQuery;
         for (int page = 0; page < MOST_PAGES; page++) {
             HttpResponse<InputStream> response = RegistrySession.expect(session.send(new Call("GET", next)), 200);

@@ -7,19 +7,15 @@ import org.junit.jupiter.api.Test;
 
 class ListBudgetTest {
     @Test
-    void aListEndsBeforeItFillsTheHeap() throws IOException {
-        String name = "x".repeat(1 << 20);
-        long fifth = Runtime.getRuntime().maxMemory() / 5 / name.length();
-        var budget = new ListBudget();
-        for (int i = 0; i < fifth; i++) {
-            budget.spend(name);
-        }
+    void listsEndBeforeTheyFillTheHeapTogether() throws IOException {
+        long third = Runtime.getRuntime().maxMemory() / 3;
+        try (var second = new ListBudget()) {
+            try (var first = new ListBudget()) {
+                first.spendBytes(third);
 
-        assertThatThrownBy(() -> {
-                    for (int i = 0; i < fifth; i++) {
-                        budget.spend(name);
-                    }
-                })
-                .hasMessageContaining("PANAL_DAEMON_HEAP");
+                assertThatThrownBy(() -> second.spendBytes(third)).hasMessageContaining("PANAL_DAEMON_HEAP");
+            }
+            second.spendBytes(third);
+        }
     }
 }

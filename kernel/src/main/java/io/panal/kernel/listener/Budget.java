@@ -1,5 +1,7 @@
 package io.panal.kernel.listener;
 
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryOwner;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -20,6 +22,8 @@ public final class Budget {
     private static final int IPV6_NETWORK_BYTES = 8;
 
     private final long most;
+    private final long unitBytes;
+    private final MemoryAccount.Claim memory;
     private final Map<Object, Source> sources = new HashMap<>();
     private long sum;
 
@@ -28,13 +32,24 @@ public final class Budget {
         private long sum;
     }
 
+    /// Creates a budget that only counts connections.
     public Budget(long most) {
-        this.most = most;
+        this(most, 0, "connections");
     }
 
-    /// The bytes that one listener may use: a sixteenth of the heap, which is 8 MB in the smallest daemon.
-    public static long memoryBytes() {
-        return Runtime.getRuntime().maxMemory() / 16;
+    private Budget(long most, long unitBytes, String name) {
+        this.most = most;
+        this.unitBytes = unitBytes;
+        this.memory = MemoryAccount.OF_DAEMON.open(new MemoryOwner(name, 100), "the buffers");
+    }
+
+    /// Creates a budget that draws from the [MemoryAccount]. A full account shrinks it, to a quarter at least.
+    ///
+    /// @param name the clients, as a message names them
+    /// @param eighths the largest size, in eighths of the account; one is 8 MB in the smallest daemon
+    /// @param unitBytes the memory for which an amount of 1 stands
+    public static Budget ofMemory(String name, int eighths, long unitBytes) {
+        return new Budget(MemoryAccount.OF_DAEMON.capacityBytes() / 8 * eighths / unitBytes, unitBytes, name);
     }
 
     /// The source of a client. The owner of an IPv6 network has 2^64 addresses, so the whole network counts as one.
@@ -62,7 +77,7 @@ public final class Budget {
 
     /// Displaces connections until this amount is free, or none is left.
     public synchronized void keepFree(long amount) {
-        while (sum > 0 && sum + amount > most) {
+        while (sum > 0 && !tryHold(sum + amount)) {
             Source largest = Collections.max(sources.values(), Comparator.comparingLong(source -> source.sum));
             Share lost = Collections.max(
                     largest.shares,
@@ -71,6 +86,11 @@ public final class Budget {
             boolean _ = lost.release();
             lost.displace.run();
         }
+        memory.resize(sum * unitBytes);
+    }
+
+    private boolean tryHold(long amount) {
+        return amount <= most && memory.tryResize(amount * unitBytes, most * unitBytes / 4);
     }
 
     /// What one connection holds.
@@ -112,6 +132,8 @@ public final class Budget {
                 }
                 account.sum -= amount;
                 sum -= amount;
+                // The sum may still contain a request that was not granted.
+                boolean _ = tryHold(sum);
                 if (account.shares.isEmpty()) {
                     sources.remove(source);
                 }

@@ -21,6 +21,11 @@ public final class FileTrees {
     /// Each level takes two descriptors and a part of the stack.
     private static final int DEEPEST = 128;
 
+    /// Limits the names that a walk holds to sort them.
+    private static final int SORTED_BYTES_MAX = 4 << 20;
+    /// The same limit for walks whose order does not matter, of which many run at once.
+    private static final int UNORDERED_BYTES_MAX = 64 << 10;
+
     /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
     static final List<Class<?>> NEEDED_INSIDE = List.of(Visitor.class, Walk.class, Deletion.class, TooDeep.class);
 
@@ -47,14 +52,18 @@ public final class FileTrees {
     ///
     /// @throws IOException also if the tree does not exist, or has more than 128 levels
     public static void walk(byte[] tree, Visitor visitor) throws IOException {
-        walk(tree, visitor, Optional.empty());
+        try (FileHandle top = FileHandle.of(tree)) {
+            new Walk(visitor, Optional.empty(), SORTED_BYTES_MAX).visit(top, new byte[0], 0);
+        }
     }
 
+    /// Visits a tree with little memory, and so sorts only small directories.
+    ///
     /// @param files if present, it gets the path and inode of all but directories, in place of the visitor
-    public static void walk(byte[] tree, Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files)
+    public static void walkUnordered(byte[] tree, Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files)
             throws IOException {
         try (FileHandle top = FileHandle.of(tree)) {
-            new Walk(visitor, files).visit(top, new byte[0], 0);
+            new Walk(visitor, files, UNORDERED_BYTES_MAX).visit(top, new byte[0], 0);
         }
     }
 
@@ -63,9 +72,10 @@ public final class FileTrees {
 
         private final Visitor visitor;
         private final Optional<BiConsumer<byte[], FileHandle.Inode>> files;
-        private long freeBytes = 4 << 20;
+        private long freeBytes;
 
-        Walk(Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files) {
+        Walk(Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files, long freeBytes) {
+            this.freeBytes = freeBytes;
             this.files = files;
             this.visitor = visitor;
         }
@@ -128,10 +138,13 @@ public final class FileTrees {
     public static long sizeBytes(Path tree) throws IOException {
         long[] sum = {0};
         try {
-            walk(FileHandle.bytes(tree), (path, file) -> {
-                sum[0] = plus(sum[0], file);
-                return depth(path) <= DEEPEST;
-            });
+            walkUnordered(
+                    FileHandle.bytes(tree),
+                    (path, file) -> {
+                        sum[0] = plus(sum[0], file);
+                        return depth(path) <= DEEPEST;
+                    },
+                    Optional.empty());
         } catch (KernelException refused) {
             refused.unless(KernelException.ENOENT);
         }
@@ -141,12 +154,15 @@ public final class FileTrees {
     /// When a regular file of a tree was last modified; the epoch if it has none.
     public static Instant modifiedAt(Path tree) throws IOException {
         Instant[] latest = {Instant.EPOCH};
-        walk(FileHandle.bytes(tree), (path, file) -> {
-            if (file.facts().isRegular() && file.facts().modified().isAfter(latest[0])) {
-                latest[0] = file.facts().modified();
-            }
-            return depth(path) <= DEEPEST;
-        });
+        walkUnordered(
+                FileHandle.bytes(tree),
+                (path, file) -> {
+                    if (file.facts().isRegular() && file.facts().modified().isAfter(latest[0])) {
+                        latest[0] = file.facts().modified();
+                    }
+                    return depth(path) <= DEEPEST;
+                },
+                Optional.empty());
         return latest[0];
     }
 

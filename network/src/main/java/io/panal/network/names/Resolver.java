@@ -60,7 +60,7 @@ public final class Resolver implements Closeable {
     private final Map<String, Sockets> served = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Client> added = new ConcurrentLinkedQueue<>();
     /// For the connections and forwarded queries of all tasks.
-    private final Budget memory = new Budget(4 * Budget.memoryBytes());
+    private final Budget memory = Budget.ofMemory("DNS clients", 4, 1);
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition namesChanged = lock.newCondition();
     private final long startedNanos = System.nanoTime();

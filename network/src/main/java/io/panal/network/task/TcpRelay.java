@@ -13,7 +13,7 @@ import java.util.Optional;
 /// Accepts TCP connections in a namespace, and relays their bytes to another address there.
 public final class TcpRelay {
     /// For all ports and tasks together, and larger than other budgets, because it limits the services' own clients.
-    private static final Budget CLIENTS = new Budget(4 * Budget.memoryBytes() / Acceptor.RELAY_BYTES);
+    private static final Budget CLIENTS = Budget.ofMemory("relayed connections", 4, Acceptor.RELAY_BYTES);
 
     private TcpRelay() {}
 

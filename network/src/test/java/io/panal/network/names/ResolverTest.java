@@ -2,7 +2,7 @@ package io.panal.network.names;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.kernel.listener.Budget;
+import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
 import java.io.InputStream;
@@ -92,7 +92,7 @@ class ResolverTest {
                 .putShort((short) 65_535)
                 .put(QUERY)
                 .array();
-        long fitting = 4 * Budget.memoryBytes() / (4 * 65_535);
+        long fitting = MemoryAccount.OF_DAEMON.capacityBytes() / 2 / (4 * 65_535);
         InputStream early = connected(task("early"));
         assertThat(isAnswered(early)).isTrue();
         List<Socket> hostile = new ArrayList<>();

@@ -41,7 +41,10 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         Map<Kind, HostChecks.Check> checks = new LinkedHashMap<>();
         // First, because the other checks may wait for a disk that stands still.
         checks.put(Kind.DISK, disks::dataRoot);
-        checks.put(Kind.MEMORY, reserve::memory);
+        checks.put(
+                Kind.MEMORY,
+                () -> Stream.concat(reserve.memory().stream(), MemoryRefusals.findCondition().stream())
+                        .toList());
         checks.put(
                 Kind.PROCESSES,
                 () -> Stream.concat(reserve.processes().stream(), processors.look().stream())

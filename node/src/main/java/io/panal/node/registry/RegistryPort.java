@@ -38,7 +38,7 @@ final class RegistryPort implements AutoCloseable {
     static RegistryPort open(InetSocketAddress address, Connector connector) throws IOException {
         return new RegistryPort(Acceptor.start(
                 Acceptor.bind(address),
-                new Budget(2 * Budget.memoryBytes() / CLIENT_BYTES),
+                Budget.ofMemory("registry clients", 2, CLIENT_BYTES),
                 (client, share) -> forward(client.socket(), connector, share)));
     }
 

@@ -48,7 +48,7 @@ final class PieceServer implements AutoCloseable {
     private final FetchPermits permits = new FetchPermits();
     private final NodeLog nodeLog = new NodeLog(LOG);
     /// By node and not by address, because containers have their node's address.
-    private final Budget nodes = new Budget(2 * Budget.memoryBytes() / CONNECTION_BYTES);
+    private final Budget nodes = Budget.ofMemory("nodes that fetch data", 2, CONNECTION_BYTES);
     private final Acceptor acceptor;
 
     private PieceServer(
@@ -61,7 +61,7 @@ final class PieceServer implements AutoCloseable {
         this.registry = registry;
         this.volumes = volumes;
         this.identity = identity;
-        var strangers = new Budget(Budget.memoryBytes() / CONNECTION_BYTES);
+        var strangers = Budget.ofMemory("TLS handshakes", 1, CONNECTION_BYTES);
         this.acceptor = Acceptor.start(socket, strangers, (client, share) -> watch(client.socket(), share));
     }
 

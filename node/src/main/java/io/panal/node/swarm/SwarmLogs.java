@@ -14,6 +14,8 @@ import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryOwner;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -151,7 +153,8 @@ public final class SwarmLogs implements TaskLogs {
         Thread reader = Thread.currentThread();
         // A log may stay silent for ever, so a thread of its own notices that the reader is gone.
         Thread watch = Thread.ofVirtual().name("log-reader").start(() -> awaitBreak(stream, reader));
-        try {
+        try (var memory = MemoryAccount.OF_DAEMON.open(new MemoryOwner("the managers", 100), "the log readers")) {
+            memory.awaitSize(READER_BYTES, MEMORY_TIMEOUT);
             Sender sender = new Sender(stream);
             read(containers, requested, sender);
             sender.pause();

@@ -150,6 +150,19 @@ class UsersIT {
     }
 
     @Test
+    void aDeployersLargeDocumentsAndLogsPassTheMemoryAccount() {
+        String script = """
+                seq 100000 | docker -c ana config create -l com.docker.stack.namespace=blog blog_large - >/dev/null
+                docker -c ana config inspect --pretty blog_large | grep -x 100000
+                docker -c ana config ls --format {{.Name}} | grep large
+                docker -c ana config rm blog_large >/dev/null
+                docker -c ana service logs --raw blog_web | sort -u
+                """;
+
+        assertThat(shell(script).must().lines()).containsExactly("100000", "blog_large", "hello");
+    }
+
+    @Test
     void aViewerGetsNoExportThatLacksTheValues() {
         assertThat(panal("ana", "stack export blog").must()).contains("hello");
         assertThat(panal("vera", "stack export blog").err()).contains("only what you may deploy");

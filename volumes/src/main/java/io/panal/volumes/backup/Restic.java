@@ -34,10 +34,11 @@ public final class Restic implements Closeable {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(15);
 
-    /// Parsed JSON can take twenty times as much memory as its text.
-    private static final long RESPONSE_BYTES = Runtime.getRuntime().maxMemory() / 64;
+    /// Parsed JSON can take this many times as much memory as its text.
+    private static final int JSON_EXPANSION = 20;
+    /// A file is collected in pieces, and then joined.
+    private static final int FILE_EXPANSION = 2;
 
-    private static final long FILE_BYTES = Runtime.getRuntime().maxMemory() / 4;
     private static final int INCOMPLETE = 3;
     private static final int NOT_INSTALLED = 127;
     private static final Pattern PANALS_LOCK = Pattern.compile("\"hostname\": ?\"panal-[0-9a-f-]{36}-\\d+\"");
@@ -295,7 +296,7 @@ public final class Restic implements Closeable {
                 "for file; do touch -r \"$file\" time && { fallocate -d \"$file\"; touch -r time \"$file\"; }; done";
         List<String> words = new ArrayList<>(List.of("find", tree.toString(), "-type", "f", "-size", "+1M"));
         words.addAll(List.of("!", "-perm", "/111", "-exec", "sh", "-c", script, "sh", "{}", "+"));
-        try (var find = new ResticProcess(words, Map.of(), directory, RESPONSE_BYTES)) {
+        try (var find = new ResticProcess(words, Map.of(), directory, JSON_EXPANSION)) {
             boolean _ = find.await(Duration.ofDays(1));
         }
     }
@@ -303,7 +304,7 @@ public final class Restic implements Closeable {
     /// Reads a snapshot's file into memory.
     byte[] read(Backup backup, String name) throws IOException, InterruptedException {
         try (ResticProcess restic =
-                start(List.of("dump", "--no-lock", backup.id(), "/" + name), directory, FILE_BYTES)) {
+                start(List.of("dump", "--no-lock", backup.id(), "/" + name), directory, FILE_EXPANSION)) {
             watch(restic);
             requireSuccess(restic);
             return restic.outputBytes();
@@ -435,11 +436,11 @@ public final class Restic implements Closeable {
     }
 
     private ResticProcess start(List<String> words, Path directory) throws IOException {
-        return start(words, directory, RESPONSE_BYTES);
+        return start(words, directory, JSON_EXPANSION);
     }
 
-    private ResticProcess start(List<String> words, Path directory, long mostBytes) throws IOException {
-        return new ResticProcess(command(words), repository.environment(), directory, mostBytes);
+    private ResticProcess start(List<String> words, Path directory, int expansion) throws IOException {
+        return new ResticProcess(command(words), repository.environment(), directory, expansion);
     }
 
     private List<String> command(List<String> words) throws IOException {

@@ -4,18 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.core.text.Printable;
 import io.panal.images.outside.Outside;
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryExhaustedException;
 import io.panal.kernel.system.Priority;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.BufferedReader;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -35,14 +38,16 @@ final class ResticProcess implements AutoCloseable {
     private final Thread parent;
     private final List<Thread> pipes = new ArrayList<>();
     private final Deque<String> errors = new ArrayDeque<>();
-    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final List<byte[]> output = new ArrayList<>();
+    private final MemoryAccount.Claim memory = MemoryAccount.claim("restic's output");
+    private boolean isClosed;
     private volatile boolean hasOnlyVanished = true;
     private volatile boolean isCutOff;
 
     /// @param directory restic's working directory
-    /// @param mostBytes the limit of output; more ends restic. Whoever can write to the repository decides how
-    ///     much it prints
-    ResticProcess(List<String> command, Map<String, String> environment, Path directory, long mostBytes)
+    /// @param expansion the memory to claim for each byte of output; a full account ends restic. Whoever can
+    ///     write to the repository decides how much it prints
+    ResticProcess(List<String> command, Map<String, String> environment, Path directory, int expansion)
             throws IOException {
         List<String> words = new ArrayList<>(Priority.normalPriorityCommand());
         words.addAll(List.of("setpriv", "--pdeathsig", "KILL"));
@@ -67,25 +72,35 @@ final class ResticProcess implements AutoCloseable {
         } catch (CompletionException failed) {
             throw new IOException("cannot start restic: " + failed.getMessage(), failed);
         }
-        pipes.add(Thread.ofPlatform().daemon().start(() -> readOutput(mostBytes)));
+        pipes.add(Thread.ofPlatform().daemon().start(() -> readOutput(expansion)));
         pipes.add(Thread.ofPlatform().daemon().start(this::readErrors));
     }
 
-    private void readOutput(long mostBytes) {
+    private void readOutput(int expansion) {
         byte[] piece = new byte[8192];
         InputStream printed = process.getInputStream();
         try {
             for (int count = printed.read(piece); count >= 0; count = printed.read(piece)) {
-                if (output.size() + (long) count > mostBytes) {
-                    isCutOff = true;
-                    process.toHandle().destroyForcibly();
-                    return;
-                }
-                output.write(piece, 0, count);
+                append(Arrays.copyOf(piece, count), expansion);
             }
+        } catch (MemoryExhaustedException _) {
+            isCutOff = true;
+            process.toHandle().destroyForcibly();
         } catch (IOException failed) {
             note("cannot read the output: " + failed.getMessage());
         }
+    }
+
+    private synchronized void append(byte[] piece, int expansion) throws MemoryExhaustedException {
+        if (!isClosed) {
+            memory.take((long) piece.length * expansion);
+            output.add(piece);
+        }
+    }
+
+    private synchronized void releaseMemory() {
+        isClosed = true;
+        memory.close();
     }
 
     private void readErrors() {
@@ -155,11 +170,14 @@ final class ResticProcess implements AutoCloseable {
     }
 
     String output() {
-        return output.toString(UTF_8);
+        return new String(outputBytes(), UTF_8);
     }
 
-    byte[] outputBytes() {
-        return output.toByteArray();
+    synchronized byte[] outputBytes() {
+        var joined = ByteBuffer.allocate(
+                output.stream().mapToInt(piece -> piece.length).sum());
+        output.forEach(joined::put);
+        return joined.array();
     }
 
     /// The last lines of its errors.
@@ -202,5 +220,6 @@ final class ResticProcess implements AutoCloseable {
         }
         SingleUseThread.awaitEnd(parent);
         process.destroy();
+        releaseMemory();
     }
 }

@@ -3,6 +3,7 @@ package io.panal.volumes.keeper;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.VolumeSettings;
+import io.panal.kernel.memory.MemoryOwner;
 import io.panal.volumes.backup.Saved;
 import io.panal.volumes.backup.VolumeBackups;
 import io.panal.volumes.backup.VolumeRestores;
@@ -85,7 +86,17 @@ final class BackupJobs {
                 jobOrders.forEach(order -> run.report(order).ifPresent(reports::add));
             } else if (runs.values().stream().noneMatch(other -> other.concerns(jobOrders))) {
                 Map<String, VolumeReports.News> saved = new ConcurrentHashMap<>();
-                runs.put(id, new Run(new Job(id, _ -> run(id, jobOrders, saved), ended), jobOrders, saved));
+                runs.put(
+                        id,
+                        new Run(
+                                new Job(
+                                        id,
+                                        _ -> MemoryOwner.ofVolume(
+                                                        jobOrders.getFirst().name())
+                                                .call(() -> run(id, jobOrders, saved)),
+                                        ended),
+                                jobOrders,
+                                saved));
             }
         });
         return reports;

@@ -5,6 +5,7 @@ import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.Id;
 import io.panal.core.model.Volume;
+import io.panal.kernel.memory.MemoryOwner;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.volumes.transfer.CopyRefusedException;
@@ -99,7 +100,12 @@ final class StandbyJobs {
         List<VolumeReports.Report> reports = new ArrayList<>();
         groups.forEach((id, group) -> {
             Optional<Goal> goal = goal(id, group);
-            Optional<Run<Goal>> run = pursue(runs, id, goal, desired -> _ -> work(id, desired));
+            Optional<Run<Goal>> run = pursue(
+                    runs,
+                    id,
+                    goal,
+                    desired ->
+                            _ -> MemoryOwner.ofVolume(group.getFirst().name()).call(() -> work(id, desired)));
             Set<TaskImage> images =
                     kept(group).flatMap(keep -> keep.images().stream()).collect(Collectors.toSet());
             Optional<VolumeReports.Failed> pull = pursue(

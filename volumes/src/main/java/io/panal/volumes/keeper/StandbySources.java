@@ -6,6 +6,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.VolumeSettings;
 import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.Held;
 import io.panal.kernel.system.Interrupts;
@@ -13,6 +14,7 @@ import io.panal.kernel.time.Deadline;
 import io.panal.volumes.backup.VolumeBackups;
 import io.panal.volumes.transfer.CopyRefusedException;
 import io.panal.volumes.transfer.Pause;
+import io.panal.volumes.transfer.RoundMemory;
 import io.panal.volumes.transfer.RoundSender;
 import java.io.IOException;
 import java.net.Socket;
@@ -53,6 +55,7 @@ final class StandbySources {
 
     /// What lasts between rounds. A new connection ends the one before, whose other end has given up.
     private static final class Standby {
+        private final RoundMemory memory = new RoundMemory();
         private final ReentrantLock turn = new ReentrantLock();
         private final AtomicReference<Optional<Sending>> latest = new AtomicReference<>(Optional.empty());
         /// The epoch of the sums in each directory that this daemon has filled.
@@ -127,8 +130,9 @@ final class StandbySources {
         Predicate<Served> isRequested = each -> each.serve().standby().equals(request.standby())
                 && each.serve().to().equals(target)
                 && (!request.isLast() || (each.serve().isLast() && each.serve().round() == request.round()));
-        boolean isRescue = isRescue(await(isRequested), request);
-        return socket -> {
+        Served first = await(isRequested);
+        boolean isRescue = isRescue(first, request);
+        VolumeKeeper.Response response = socket -> {
             // A regular round may hang on the disk, with its lock.
             Standby standby = standbys.computeIfAbsent(
                     request.standby() + (isRescue ? RESCUE_KEY_SUFFIX : ""), _ -> new Standby());
@@ -140,6 +144,7 @@ final class StandbySources {
                 standby.latest.updateAndGet(latest -> latest.filter(other -> !other.equals(sending)));
             }
         };
+        return response.chargedTo(first.order().name());
     }
 
     private static boolean isRescue(Served volume, Request request) {
@@ -165,6 +170,7 @@ final class StandbySources {
         private final Request request;
         private final List<Path> offDisk = new CopyOnWriteArrayList<>();
         private final Socket socket;
+        private final MemoryAccount.Claim memory = MemoryAccount.claim("a standby round");
 
         Sending(Standby standby, Predicate<Served> isRequested, Request request, Socket socket) {
             this.standby = standby;
@@ -175,13 +181,26 @@ final class StandbySources {
         }
 
         void run() throws IOException, InterruptedException {
-            try {
+            boolean hasSucceeded = false;
+            try (memory) {
                 RoundSender.send(socket, this);
+                hasSucceeded = true;
             } finally {
+                standby.memory.recordRound(memory, hasSucceeded);
                 for (Path scratch : offDisk) {
                     FileTrees.delete(scratch);
                 }
             }
+        }
+
+        @Override
+        public MemoryAccount.Claim reserveMemory() throws IOException, InterruptedException {
+            List<Path> data = served.stream()
+                    .filter(isRequested)
+                    .map(volume -> copies.data(volume.order().name()))
+                    .toList();
+            standby.memory.reserve(memory, data, request.isLast());
+            return memory;
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
+import io.panal.kernel.memory.MemoryOwner;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.volumes.backup.Trials;
@@ -81,6 +82,14 @@ public final class VolumeKeeper implements AutoCloseable {
     /// Sends a volume to the target of its move.
     public interface Response {
         void send(Socket to) throws IOException, InterruptedException;
+
+        /// Returns this response with its memory charged to the owner of a volume.
+        default Response chargedTo(String volume) {
+            return to -> MemoryOwner.ofVolume(volume).call(() -> {
+                send(to);
+                return true;
+            });
+        }
     }
 
     /// @param id the id of a transfer
@@ -212,7 +221,10 @@ public final class VolumeKeeper implements AutoCloseable {
             throw new IOException(
                     "the source has no order to send this volume: check its connection to the managers, and try again");
         }
-        return senders.respond(found.get(), request);
+        String name = found.get().name();
+        return MemoryOwner.ofVolume(name)
+                .call(() -> senders.respond(found.get(), request))
+                .chargedTo(name);
     }
 
     private static Optional<VolumeOrder.Send> send(VolumeOrder order) {
@@ -399,7 +411,9 @@ public final class VolumeKeeper implements AutoCloseable {
     private Optional<Work> work(VolumeOrder order, Map<Work, Job.Work> works) {
         if (order.role() instanceof VolumeOrder.Receive receive && receive.phase() != Volume.Phase.STOPPING) {
             var work = new Work(order.volume(), receive.transfer(), receive.phase());
-            works.put(work, news -> receptions.receive(order, receive, news));
+            works.put(
+                    work,
+                    news -> MemoryOwner.ofVolume(order.name()).call(() -> receptions.receive(order, receive, news)));
             return Optional.of(work);
         }
         return send(order).filter(VolumeOrder.Send::isFailback).map(send -> {

@@ -2,7 +2,7 @@ package io.panal.volumes.transfer;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.panal.images.archive.ListBudget;
+import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.OpenFile;
 import java.io.DataInputStream;
@@ -23,8 +23,12 @@ import java.util.function.BiConsumer;
 /// It knows what the standby will have, so a scan needs no response. Each scan writes the contents that have
 /// changed since the one before. Only the names of the last scan count.
 final class Capture {
-    /// About what the objects for one name take.
-    private static final long NAME_BYTES = 400;
+    /// The memory of a name and its file, without the characters of its path.
+    static final long NAME_BYTES = 240;
+    /// The memory that a scan adds for each directory.
+    static final long DIRECTORY_BYTES = 200;
+    /// The memory that a scan adds for each new name of a file.
+    private static final long LINK_BYTES = 80;
 
     private final Map<String, Name> names = new HashMap<>();
     /// The standby's large files by their attributes, which a new name does not change.
@@ -35,7 +39,10 @@ final class Capture {
     private final StoredSums sums;
     private final Blocks blocks;
     private final PatchSending patches;
-    private final ListBudget budget;
+    private final MemoryAccount.Claim memory;
+    /// The memory of the latest scan, whose lists the next one replaces.
+    private long scanBytes;
+
     private int staged;
     private int scans;
     private boolean isPatched;
@@ -66,37 +73,38 @@ final class Capture {
 
     /// A name that the standby has now.
     private static final class Name {
+        private final String path;
         private final Copy copy;
         /// The last scan that has met it.
         private int scan;
 
-        Name(Copy copy) {
+        Name(String path, Copy copy) {
+            this.path = path;
             this.copy = copy;
         }
     }
 
-    private record Directory(Attributes attributes, boolean isNew, boolean isInPlace) {}
+    private record Directory(String path, Attributes attributes, boolean isNew, boolean isInPlace) {}
 
-    Capture(OpenFile.FileSystem fileSystem, StoredSums sums, Blocks blocks, ListBudget budget) {
+    Capture(OpenFile.FileSystem fileSystem, StoredSums sums, Blocks blocks, MemoryAccount.Claim memory) {
         this.fileSystem = fileSystem;
         this.sums = sums;
         this.blocks = blocks;
-        this.budget = budget;
+        this.memory = memory;
         this.patches = new PatchSending(blocks);
     }
 
     /// Reads what [Journal#begin] wrote.
-    void begin(DataInputStream in, RoundMemory.Share memory) throws IOException {
+    void begin(DataInputStream in) throws IOException {
         Map<Long, Copy> theirs = new HashMap<>();
         while (in.readBoolean()) {
             Entry entry = Entry.read(in);
-            budget.spend(entry.path());
             memory.take(NAME_BYTES + entry.path().length());
             Copy copy = theirs.computeIfAbsent(entry.inode(), _ -> new Copy(entry.kind(), entry.path()));
             copy.sizeBytes = entry.sizeBytes();
             copy.attributes = entry.metadata().sum();
             copy.content = entry.content().orElse(Sum.ZERO);
-            names.put(entry.path(), new Name(copy));
+            names.put(entry.path(), new Name(entry.path(), copy));
             if (copy.isLarge()) {
                 large.put(copy.attributes, copy);
             }
@@ -106,6 +114,8 @@ final class Capture {
     /// @param responses the standby's, while the tasks run; empty for a tree that holds still
     Scan scan(Tree tree, DataOutputStream out, Optional<DataInputStream> responses) throws IOException {
         scans++;
+        memory.recycle(scanBytes);
+        scanBytes = 0;
         var scan = new Scan(tree, out, responses);
         try {
             tree.walk(scan::visit, scans == 1 ? Optional.empty() : Optional.of(scan::glance));
@@ -123,7 +133,6 @@ final class Capture {
         private final Map<String, Directory> directories = new LinkedHashMap<>();
         private final Map<String, Copy> links = new LinkedHashMap<>();
         private final Set<String> changedDirectories = new HashSet<>();
-        private final ListBudget lists = new ListBudget();
         private final Tree tree;
         private final DataOutputStream out;
         private final Optional<DataInputStream> responses;
@@ -163,7 +172,7 @@ final class Capture {
         /// A file that has not changed since the scan before takes one system call.
         private void glance(byte[] bytes, FileHandle.Inode inode) {
             try {
-                String path = new String(bytes, ISO_8859_1);
+                String path = internPath(bytes);
                 Copy copy = byInode.get(inode.number());
                 if (copy != null && copy.watchedNanos == inode.changedNanos()) {
                     link(path, copy, meet(path, inode));
@@ -179,6 +188,19 @@ final class Capture {
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
+        }
+
+        /// Returns the standby's string for a path if it has one, so that each path is in memory once.
+        private String internPath(byte[] bytes) {
+            String path = new String(bytes, ISO_8859_1);
+            Name name = names.get(path);
+            return name == null ? path : name.path;
+        }
+
+        private void charge(String path, long entryBytes) throws IOException {
+            long bytes = entryBytes + (names.containsKey(path) ? 0 : path.length());
+            memory.take(bytes);
+            scanBytes += bytes;
         }
 
         /// @return what the standby has under this name
@@ -198,7 +220,7 @@ final class Capture {
         }
 
         private void visit(byte[] bytes, FileHandle file) throws IOException {
-            String path = new String(bytes, ISO_8859_1);
+            String path = internPath(bytes);
             Optional<Copy> present = meet(path, file.inode());
             if (!file.facts().isDirectory()) {
                 Copy earlier = byInode.get(file.inode().number());
@@ -207,10 +229,9 @@ final class Capture {
             }
             isWatched &= FileSending.watch(file, fileSystem);
             Attributes attributes = Attributes.of(file);
-            lists.spend(path);
-            lists.spendBytes(attributes.extendedBytes());
+            charge(path, DIRECTORY_BYTES + attributes.extendedBytes());
             boolean isNew = present.isEmpty() || present.get().kind != Entry.DIRECTORY;
-            directories.put(path, new Directory(attributes, isNew, isNew && isInPlace(file)));
+            directories.put(path, new Directory(path, attributes, isNew, isNew && isInPlace(file)));
             if (isNew || !present.orElseThrow().attributes.equals(attributes.sum())) {
                 changedDirectories.add(path);
             }
@@ -219,7 +240,7 @@ final class Capture {
         private void link(String path, Copy copy, Optional<Copy> present) throws IOException {
             copy.scan = scans;
             if (!present.equals(Optional.of(copy))) {
-                lists.spend(path);
+                charge(path, LINK_BYTES);
                 links.put(path, copy);
             }
         }
@@ -272,6 +293,7 @@ final class Capture {
         }
 
         private Copy create(FileHandle file, Attributes attributes) throws IOException {
+            memory.take(NAME_BYTES);
             var copy = new Copy(attributes.kind(), nextPath());
             Change.CREATE.write(out, copy.path);
             attributes.write(out);
@@ -302,7 +324,7 @@ final class Capture {
                 isPatched |= !content.equals(copy.content);
                 copy.content = content;
                 copy.sizeBytes = size;
-                budget.spendBytes(attributes.extendedBytes());
+                memory.take(attributes.extendedBytes());
                 copy.unfinished = Optional.of(attributes);
                 return copy;
             }
@@ -354,7 +376,10 @@ final class Capture {
 
         private void changeName(Change change, String path, DataOutputStream to) throws IOException {
             change.write(to, path);
-            changedDirectories.add(Tree.parent(path));
+            Directory parent = directories.get(Tree.parent(path));
+            if (parent != null) {
+                changedDirectories.add(parent.path());
+            }
         }
     }
 

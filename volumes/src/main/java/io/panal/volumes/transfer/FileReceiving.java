@@ -27,8 +27,11 @@ final class FileReceiving {
     private final PatchReceiving patches;
     private final StoredSums sums;
     private final Arrival arrival;
+    /// Counts all lists of one comparison. A small file that is missing or equal is in none.
+    private final ListBudget budget;
 
-    FileReceiving(Wire wire, Tree tree, Blocks blocks, StoredSums sums, Arrival arrival) {
+    FileReceiving(Wire wire, Tree tree, Blocks blocks, StoredSums sums, Arrival arrival, ListBudget budget) {
+        this.budget = budget;
         this.wire = wire;
         this.tree = tree;
         this.patches = new PatchReceiving(blocks, sums, arrival::add);
@@ -42,6 +45,7 @@ final class FileReceiving {
         var comparison = new Comparison(wire.in.readBoolean(), tree.fileSystem() == OpenFile.FileSystem.BTRFS);
         privileged.clear();
         large.clear();
+        budget.close();
         if (comparison.isRepair) {
             sums.clear();
         }
@@ -66,8 +70,6 @@ final class FileReceiving {
         private final boolean isBtrfs;
         private final List<String> requested = new ArrayList<>();
 
-        /// For all lists of this round. A small file that is missing or equal is in none.
-        private final ListBudget budget = new ListBudget();
         /// For each own file with several names, the source's inode of the first.
         private final Map<Long, Long> linked = new HashMap<>();
 

@@ -25,6 +25,7 @@ final class FileSending implements AutoCloseable {
     private final Blocks blocks = new Blocks();
     private final PatchSending patches = new PatchSending(blocks);
     private final KnownSums whileStopped = new KnownSums();
+    private final ListBudget budget = new ListBudget();
     private final Wire wire;
     private final Pass pass;
     private Tree tree;
@@ -55,7 +56,7 @@ final class FileSending implements AutoCloseable {
         offer(isRepair);
         boolean isMissing = wire.in.readBoolean();
         List<String> requested = new ArrayList<>();
-        var budget = new ListBudget();
+        budget.close();
         for (int left = Wire.length(wire.in, (int) Math.min(entries, Integer.MAX_VALUE)); left > 0; left--) {
             requested.add(Entry.readPath(wire.in));
             budget.spend(requested.getLast());
@@ -221,6 +222,8 @@ final class FileSending implements AutoCloseable {
 
     @Override
     public void close() {
+        budget.close();
+        whileStopped.clear();
         blocks.close();
     }
 }

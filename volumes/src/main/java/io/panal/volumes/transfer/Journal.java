@@ -46,17 +46,24 @@ final class Journal {
     Journal(Path place, Blocks blocks) throws IOException {
         tree = new Tree(place.resolve("_data"));
         file = place.resolve("journal");
-        sums = StoredSums.take(place.resolve("incoming/sums"), blocks);
         meter = new SpaceMeter(Space.OF_STANDBY, place);
+        isBtrfs = tree.fileSystem() == OpenFile.FileSystem.BTRFS;
+        sums = StoredSums.take(place.resolve("incoming/sums"), blocks);
         // A committed round may use the reserve.
         patches = new PatchReceiving(blocks, sums, bytes -> meter.add(waiting.isPresent() ? bytes : 0));
-        isBtrfs = tree.fileSystem() == OpenFile.FileSystem.BTRFS;
     }
 
     /// Tells the source what is really here, so that a round also repairs what somebody has changed.
     void begin(DataOutputStream source) throws IOException {
+        try (var budget = new ListBudget()) {
+            sendEntries(source, budget);
+        }
+        waiting = Optional.of(meter.create(file));
+        tree.create(STAGE, true);
+    }
+
+    private void sendEntries(DataOutputStream source, ListBudget budget) throws IOException {
         Set<Long> inodes = new HashSet<>();
-        var budget = new ListBudget();
         tree.walk((path, found) -> {
             budget.spendBytes(Tree.LINKED_BYTES);
             inodes.add(found.inode().number());
@@ -74,8 +81,6 @@ final class Journal {
         source.writeBoolean(false);
         source.flush();
         sums.retain(inodes);
-        waiting = Optional.of(meter.create(file));
-        tree.create(STAGE, true);
     }
 
     /// Takes changes up to the next end. The copy stays as it is.
@@ -245,12 +250,15 @@ final class Journal {
     void clear(long modifiedNanos) throws IOException {
         Files.deleteIfExists(file);
         if (Files.exists(tree.top().resolve(STAGE), LinkOption.NOFOLLOW_LINKS)) {
-            FileTrees.walk(tree.top().resolve(STAGE).toString().getBytes(UTF_8), (name, _) -> {
-                if (name.length > 0) {
-                    delete(STAGE + "/" + new String(name, ISO_8859_1));
-                }
-                return name.length == 0;
-            });
+            FileTrees.walkUnordered(
+                    tree.top().resolve(STAGE).toString().getBytes(UTF_8),
+                    (name, _) -> {
+                        if (name.length > 0) {
+                            delete(STAGE + "/" + new String(name, ISO_8859_1));
+                        }
+                        return name.length == 0;
+                    },
+                    Optional.empty());
             tree.delete(STAGE);
         }
         try (FileHandle top = tree.take("")) {

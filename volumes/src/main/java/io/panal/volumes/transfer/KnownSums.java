@@ -1,5 +1,7 @@
 package io.panal.volumes.transfer;
 
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryOwner;
 import io.panal.kernel.system.FileHandle;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -10,12 +12,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /// The sums of files' contents, each valid as long as its file has the same inode, size and times.
+///
+/// A file whose sum finds no room in the [MemoryAccount] is read again. [#clear] returns the memory.
 final class KnownSums {
-    /// About a tenth of the heap. Further small files are read again when their sums are needed, and so are large
-    /// ones beyond twice this number.
-    private static final long MOST = Runtime.getRuntime().maxMemory() / 1200;
+    /// The memory of one entry, with its copy while it is saved.
+    private static final long ENTRY_BYTES = 150;
+
+    private final MemoryAccount.Claim cache = MemoryAccount.OF_DAEMON.open(MemoryOwner.CACHES, "checksums");
+    /// Pays for large files when the caches are full, because reading them again costs most.
+    private final MemoryAccount.Claim overflow = MemoryAccount.claim("checksums");
 
     private final Map<Long, Known> byInode = new HashMap<>();
+    private int paidEntries;
 
     private record Known(long sizeBytes, long modifiedNanos, long changedNanos, Sum sum) {
         static Known of(FileHandle file, Sum sum) {
@@ -30,10 +38,19 @@ final class KnownSums {
     }
 
     void remember(FileHandle file, Sum sum) {
-        long most = file.facts().sizeBytes() > Blocks.CHUNK_BYTES ? 2 * MOST : MOST;
-        if (byInode.size() < most || byInode.containsKey(file.inode().number())) {
-            byInode.put(file.inode().number(), Known.of(file, sum));
+        put(file.inode().number(), Known.of(file, sum));
+    }
+
+    private void put(long inode, Known known) {
+        if (byInode.size() == paidEntries && !byInode.containsKey(inode)) {
+            boolean isLarge = known.sizeBytes() > Blocks.CHUNK_BYTES;
+            boolean isPaid = cache.tryTake(ENTRY_BYTES) || (isLarge && overflow.tryTake(ENTRY_BYTES));
+            if (!isPaid) {
+                return;
+            }
+            paidEntries++;
         }
+        byInode.put(inode, known);
     }
 
     void forget(FileHandle file) {
@@ -50,6 +67,9 @@ final class KnownSums {
 
     void clear() {
         byInode.clear();
+        paidEntries = 0;
+        cache.close();
+        overflow.close();
     }
 
     void write(DataOutputStream out) throws IOException {
@@ -65,7 +85,7 @@ final class KnownSums {
 
     void read(DataInputStream in) throws IOException {
         for (int left = in.readInt(); left > 0; left--) {
-            byInode.put(in.readLong(), new Known(in.readLong(), in.readLong(), in.readLong(), Sum.read(in)));
+            put(in.readLong(), new Known(in.readLong(), in.readLong(), in.readLong(), Sum.read(in)));
         }
     }
 }

@@ -1,59 +1,54 @@
 package io.panal.volumes.transfer;
 
-import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.memory.MemoryAccount;
 import java.io.IOException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
-/// The heap that the lists of all rounds from this node share. One round at a time may go beyond it, so large
-/// volumes take turns, and small ones never wait. Thread-safe.
+/// Predicts the memory of a standby's next round, so that the round can wait for it before it holds any.
 ///
-/// Only sources wait: if standbys did too, two rounds could wait for each other.
-final class RoundMemory {
-    static final RoundMemory OF_DAEMON = new RoundMemory(Runtime.getRuntime().maxMemory() / 8);
+/// Only sources wait: if standbys did too, two rounds could wait for each other. One thread at a time may use it.
+public final class RoundMemory {
+    private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(30);
+    /// The service is stopped during the last round of a handover.
+    private static final Duration LAST_ROUND_QUEUE_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final long SMALL_BYTES = 1 << 20;
+    private long expectedBytes;
+    private boolean isMeasured;
 
-    private final Semaphore beyond = new Semaphore(1, true);
-    private final AtomicLong leftBytes;
-
-    RoundMemory(long bytes) {
-        leftBytes = new AtomicLong(bytes);
+    /// Waits until the claim has the expected memory. Counts the files unless the previous round has succeeded.
+    ///
+    /// @throws IOException if these volumes can never fit
+    public void reserve(MemoryAccount.Claim claim, List<Path> volumes, boolean isLast)
+            throws IOException, InterruptedException {
+        if (!isMeasured && !isLast) {
+            long measuredBytes = measure(claim, volumes);
+            expectedBytes = Math.max(expectedBytes, measuredBytes);
+        }
+        claim.awaitAdmission(expectedBytes + expectedBytes / 8, isLast ? LAST_ROUND_QUEUE_TIMEOUT : QUEUE_TIMEOUT);
     }
 
-    Share share() {
-        return new Share();
+    /// Notes what a round has used. One that failed beyond its prediction may have needed much more.
+    public void recordRound(MemoryAccount.Claim claim, boolean hasSucceeded) {
+        long peakBytes = claim.peakBytes();
+        expectedBytes = hasSucceeded || peakBytes <= expectedBytes ? peakBytes : 2 * peakBytes;
+        isMeasured = hasSucceeded;
     }
 
-    /// What one round has taken.
-    final class Share implements AutoCloseable {
-        private long takenBytes;
-        private boolean isBeyond;
-
-        /// May wait for the end of other rounds, so never call it in a pause.
-        void take(long bytes) throws IOException {
-            if (isBeyond) {
-                return;
-            }
-            takenBytes += bytes;
-            if (leftBytes.addAndGet(-bytes) < 0 && takenBytes > SMALL_BYTES) {
-                try {
-                    beyond.acquire();
-                } catch (InterruptedException _) {
-                    throw Interrupts.failure("the copy was interrupted");
-                }
-                isBeyond = true;
-                leftBytes.addAndGet(takenBytes);
-            }
+    private static long measure(MemoryAccount.Claim claim, List<Path> volumes) throws IOException {
+        long[] bytes = {0};
+        for (Path volume : volumes) {
+            new Tree(volume)
+                    .walk(
+                            (path, _) -> {
+                                bytes[0] += Capture.NAME_BYTES + Capture.DIRECTORY_BYTES + path.length;
+                                claim.requirePossible(bytes[0]);
+                            },
+                            Optional.of((path, _) -> bytes[0] += Capture.NAME_BYTES + path.length));
         }
-
-        @Override
-        public void close() {
-            if (isBeyond) {
-                beyond.release();
-            } else {
-                leftBytes.addAndGet(takenBytes);
-            }
-        }
+        claim.requirePossible(bytes[0]);
+        return bytes[0];
     }
 }

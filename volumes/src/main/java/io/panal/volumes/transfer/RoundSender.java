@@ -1,7 +1,8 @@
 package io.panal.volumes.transfer;
 
 import io.panal.containers.specification.Subvolumes;
-import io.panal.images.archive.ListBudget;
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.system.OpenFile;
 import io.panal.kernel.time.Stopwatch;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -31,7 +32,6 @@ public final class RoundSender {
     private final Stopwatch age = Stopwatch.started();
     private final List<Part> parts = new ArrayList<>();
     private final List<Capture.Scan> scans = new ArrayList<>();
-    private final RoundMemory.Share memory = RoundMemory.OF_DAEMON.share();
     private final Wire wire;
     private final Source source;
     private Duration capturedAfter = Duration.ZERO;
@@ -39,6 +39,9 @@ public final class RoundSender {
 
     /// What a round needs of its node.
     public interface Source {
+        /// Waits for the round's memory, and returns its claim. The source closes that after the round.
+        MemoryAccount.Claim reserveMemory() throws IOException, InterruptedException;
+
         /// @throws IOException if the other node may not have this volume
         Place find(String volume) throws IOException, InterruptedException;
 
@@ -70,13 +73,13 @@ public final class RoundSender {
     public static void send(Socket to, Source source) throws IOException, InterruptedException {
         var sender = new RoundSender(Wire.over(to, Wire.TIMEOUT), source);
         sender.wire.run(() -> {
-            try (sender.memory;
-                    var blocks = new Blocks()) {
+            try (var blocks = new Blocks()) {
                 sender.run(blocks);
             } catch (IOException failure) {
                 throw Space.OF_PAUSE.explained(failure);
             } finally {
                 sender.parts.forEach(part -> part.sums().saveIfPossible());
+                sender.parts.forEach(part -> part.sums().close());
             }
         });
         LOG.log(
@@ -121,7 +124,7 @@ public final class RoundSender {
             throw new CopyRefusedException("the two nodes keep standbys in different ways: upgrade Panal on the older");
         }
         Rsync.require("source");
-        var budget = new ListBudget();
+        MemoryAccount.Claim memory = source.reserveMemory();
         boolean isWhole = true;
         for (int left = Wire.length(wire.in, VOLUMES_MAX); left > 0; left--) {
             Place place = source.find(wire.in.readUTF());
@@ -130,13 +133,13 @@ public final class RoundSender {
             }
             if (!wire.in.readBoolean()) {
                 isWhole = false;
-                new VolumeSender(place.data(), place.scratch()).lead(Pass.FIRST, wire);
+                VolumeSender.seed(wire, place.data(), place.scratch());
             }
             Path stored = place.scratch().resolve("sums");
-            memory.take(StoredSums.heapBytes(stored));
+            OpenFile.FileSystem fileSystem = new Tree(place.data()).fileSystem();
             StoredSums sums = StoredSums.take(stored, blocks);
-            parts.add(new Part(place, sums, new Capture(new Tree(place.data()).fileSystem(), sums, blocks, budget)));
-            parts.getLast().capture().begin(wire.in, memory);
+            parts.add(new Part(place, sums, new Capture(fileSystem, sums, blocks, memory)));
+            parts.getLast().capture().begin(wire.in);
         }
         return isWhole;
     }

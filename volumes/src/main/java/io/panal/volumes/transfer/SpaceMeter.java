@@ -11,6 +11,8 @@ import java.nio.file.Path;
 
 /// Counts what a round writes, and ends it before the disk is full.
 final class SpaceMeter {
+    static final int BUFFER_BYTES = 64 << 10;
+
     private static final int STEP_BYTES = 1 << 20;
 
     private final Space space;
@@ -49,6 +51,6 @@ final class SpaceMeter {
                 file.close();
             }
         };
-        return new DataOutputStream(new BufferedOutputStream(counted, Blocks.CHUNK_BYTES));
+        return new DataOutputStream(new BufferedOutputStream(counted, BUFFER_BYTES));
     }
 }

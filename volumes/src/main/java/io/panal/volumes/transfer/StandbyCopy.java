@@ -4,6 +4,7 @@ import io.panal.containers.specification.Subvolumes;
 import io.panal.core.codec.Codec;
 import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.system.OpenFile;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Stopwatch;
@@ -129,9 +130,11 @@ public final class StandbyCopy {
         Wire wire = Wire.over(from, Wire.TIMEOUT);
         var received = new AtomicReference<Optional<State>>(Optional.empty());
         Map<String, Journal> journals = new LinkedHashMap<>();
-        try (var blocks = new Blocks()) {
+        try (var blocks = new Blocks();
+                var buffers = MemoryAccount.claim("the journals")) {
             try {
                 wire.run(() -> {
+                    buffers.take((long) volumes.size() * SpaceMeter.BUFFER_BYTES);
                     Stopwatch age = Stopwatch.started();
                     begin(volumes, wire, blocks, journals);
                     received.set(Optional.of(receive(round, wire, journals, age)));
@@ -145,6 +148,8 @@ public final class StandbyCopy {
             }
         } catch (IOException failure) {
             throw Space.OF_STANDBY.explained(failure);
+        } finally {
+            journals.values().forEach(journal -> journal.sums().close());
         }
     }
 
@@ -234,14 +239,16 @@ public final class StandbyCopy {
     /// Ends the round that a crash has left.
     private void recover() throws IOException {
         uninterrupted(() -> {
+            Map<String, Journal> journals = new LinkedHashMap<>();
             try (var blocks = new Blocks()) {
                 // A killed daemon's commit may not be on the disk yet.
                 sync();
-                Map<String, Journal> journals = new LinkedHashMap<>();
                 for (String volume : whole()) {
                     journals.put(volume, new Journal(places.apply(volume), blocks));
                 }
                 end(journals);
+            } finally {
+                journals.values().forEach(journal -> journal.sums().close());
             }
         });
     }

@@ -6,7 +6,7 @@ import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.OpenFile;
 import io.panal.kernel.system.SingleUseThread;
-import java.io.ByteArrayInputStream;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -22,7 +22,7 @@ import java.util.Set;
 ///
 /// A large file has a file with the sums of its blocks. The index says which sums are valid. It exists only between
 /// passes, and is written after all else is on the disk: a pass that fails in any way leaves no sums to trust.
-final class StoredSums {
+final class StoredSums implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(StoredSums.class.getName());
 
     private final KnownSums known = new KnownSums();
@@ -36,17 +36,16 @@ final class StoredSums {
         this.blocks = blocks;
     }
 
-    /// About how much of the heap [#take] needs.
-    static long heapBytes(Path directory) {
-        return 3 * directory.resolve("index").toFile().length();
-    }
-
     static StoredSums take(Path directory, Blocks blocks) throws IOException {
         var sums = new StoredSums(directory, blocks);
-        Optional<byte[]> saved = sums.index.read();
-        if (saved.isPresent()) {
-            sums.index.remove();
-            sums.known.read(new DataInputStream(new ByteArrayInputStream(saved.get())));
+        if (Files.exists(sums.index.path())) {
+            try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(sums.index.path())))) {
+                sums.index.remove();
+                sums.known.read(in);
+            } catch (IOException failed) {
+                sums.close();
+                throw failed;
+            }
         } else {
             FileTrees.delete(directory);
             Files.createDirectories(directory);
@@ -210,5 +209,11 @@ final class StoredSums {
 
     void clear() {
         known.clear();
+    }
+
+    /// Returns the memory; saved sums stay on the disk.
+    @Override
+    public void close() {
+        clear();
     }
 }

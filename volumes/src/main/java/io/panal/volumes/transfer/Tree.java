@@ -45,11 +45,11 @@ record Tree(Path top, Set<String> skipped) {
         return walk(visitor, Optional.empty());
     }
 
-    /// @param files as in [FileTrees#walk]; what it gets is neither checked nor counted
+    /// @param files as in [FileTrees#walkUnordered]; what it gets is neither checked nor counted
     long walk(Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files) throws IOException {
         long[] device = {0};
         long[] bytes = {0};
-        FileTrees.walk(
+        FileTrees.walkUnordered(
                 top.toString().getBytes(UTF_8),
                 (path, file) -> {
                     Blocks.checkInterrupt();
@@ -83,9 +83,14 @@ record Tree(Path top, Set<String> skipped) {
 
     /// The sum of all names with their metadata and contents, and of which names share a file.
     Sum sum(Contents contents) throws IOException {
+        try (var budget = new ListBudget()) {
+            return sum(contents, budget);
+        }
+    }
+
+    private Sum sum(Contents contents, ListBudget budget) throws IOException {
         record Names(int count, Sum sum) {}
         Map<Long, Names> linked = new HashMap<>();
-        var budget = new ListBudget();
         Sum[] total = {Sum.ZERO};
         walk((path, file) -> {
             Sum sum = sumOf(path, file, contents);

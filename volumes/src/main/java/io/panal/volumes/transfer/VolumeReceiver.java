@@ -1,6 +1,7 @@
 package io.panal.volumes.transfer;
 
 import io.panal.containers.specification.Subvolumes;
+import io.panal.images.archive.ListBudget;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.OpenFile;
 import java.io.ByteArrayInputStream;
@@ -85,8 +86,14 @@ public final class VolumeReceiver {
 
     private void serve(Blocks blocks) throws IOException, InterruptedException {
         greet();
-        StoredSums sums = StoredSums.take(notes.resolve("sums"), blocks);
-        Supplier<FileReceiving> fresh = () -> new FileReceiving(wire, tree, blocks, sums, arrival);
+        try (StoredSums sums = StoredSums.take(notes.resolve("sums"), blocks);
+                var budget = new ListBudget()) {
+            serve(blocks, sums, budget);
+        }
+    }
+
+    private void serve(Blocks blocks, StoredSums sums, ListBudget budget) throws IOException, InterruptedException {
+        Supplier<FileReceiving> fresh = () -> new FileReceiving(wire, tree, blocks, sums, arrival, budget);
         FileReceiving files = fresh.get();
         for (Request request = Request.OFFER; request != Request.FINISH; ) {
             request = Request.read(wire);

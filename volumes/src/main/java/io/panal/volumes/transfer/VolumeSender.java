@@ -60,8 +60,9 @@ public final class VolumeSender implements Closeable {
     public void copyTo(Pass pass, Path staging) throws IOException, InterruptedException {
         Pipe there = Pipe.open();
         Pipe back = Pipe.open();
+        Wire target = Wire.over(there.source(), back.sink());
         var receiving = new FutureTask<>(() -> {
-            VolumeReceiver.receiveHere(pass, Wire.over(there.source(), back.sink()), staging);
+            VolumeReceiver.receiveHere(pass, target, staging);
             return staging;
         });
         // The receiver's failure arrives through the wire.
@@ -86,6 +87,16 @@ public final class VolumeSender implements Closeable {
                     Level.INFO,
                     () -> "volume copied path=%s pass=%s bytes=%d took=%s"
                             .formatted(tree.top(), pass, wire.sentBytes(), watch.elapsed()));
+        }
+    }
+
+    /// Makes the first copy of a standby, on a wire that runs.
+    static void seed(Wire wire, Path data, Path scratch) throws IOException, InterruptedException {
+        var sender = new VolumeSender(data, scratch);
+        try {
+            sender.lead(Pass.FIRST, wire);
+        } finally {
+            sender.settled.clear();
         }
     }
 
@@ -168,6 +179,7 @@ public final class VolumeSender implements Closeable {
     @Override
     public void close() throws IOException {
         try (var _ = Held.lock(running)) {
+            settled.clear();
             Subvolumes.delete(scratch);
         }
     }

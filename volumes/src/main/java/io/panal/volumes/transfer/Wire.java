@@ -3,6 +3,8 @@ package io.panal.volumes.transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.core.text.Printable;
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryOwner;
 import io.panal.kernel.system.BlockOutput;
 import io.panal.kernel.system.Held;
 import io.panal.kernel.system.SingleUseThread;
@@ -45,6 +47,11 @@ final class Wire {
     private static final int FAILED = 3;
     private static final int REFUSED = 4;
     private static final int LONGEST_MESSAGE = 2000;
+    /// The frames that one side reads, writes and queues at least, and the names that its walk holds.
+    private static final int BUFFER_BYTES = 6 * FRAME_BYTES;
+
+    private static final int QUEUED_FRAMES_MIN = 2;
+    private static final int QUEUED_FRAMES_MAX = 16;
 
     final DataInputStream in = new DataInputStream(new Incoming());
     final DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new Outgoing(), FRAME_BYTES - 5));
@@ -53,11 +60,13 @@ final class Wire {
     private final OutputStream sink;
     private final Closeable connection;
     private final Duration timeout;
-    private final BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(16);
+    private final MemoryOwner owner = MemoryOwner.current();
     private final ReentrantLock writing = new ReentrantLock();
     private final AtomicLong sentBytes = new AtomicLong();
     private final CountDownLatch workEnded = new CountDownLatch(1);
     private final CompletableFuture<IOException> broken = new CompletableFuture<>();
+    private BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(QUEUED_FRAMES_MIN);
+    private volatile boolean hasHeartbeatFailed;
 
     /// What one side does in a pass.
     interface Work {
@@ -96,8 +105,24 @@ final class Wire {
     ///
     /// The work gets a platform thread: it blocks in system calls, and its programs die with that thread.
     void run(Work work) throws IOException, InterruptedException {
+        try (var buffers = MemoryAccount.OF_DAEMON.open(owner, "the copy");
+                var readAhead = MemoryAccount.OF_DAEMON.open(MemoryOwner.CACHES, "the copy")) {
+            if (readAhead.tryTake((long) (QUEUED_FRAMES_MAX - QUEUED_FRAMES_MIN) * FRAME_BYTES)) {
+                received = new ArrayBlockingQueue<>(QUEUED_FRAMES_MAX);
+            }
+            runOnThreads(() -> {
+                buffers.take(BUFFER_BYTES);
+                work.run();
+            });
+        }
+    }
+
+    private void runOnThreads(Work work) throws IOException, InterruptedException {
         var failure = new CompletableFuture<Throwable>();
-        Thread worker = Thread.ofPlatform().name("volume-copy").daemon().start(() -> attempt(work, failure));
+        Thread worker = Thread.ofPlatform()
+                .name("volume-copy")
+                .daemon()
+                .start(() -> owner.bind().run(() -> attempt(work, failure)));
         Thread reader = Thread.ofVirtual().name("volume-copy-reader").start(() -> read(worker));
         Thread.ofVirtual().name("volume-copy-heartbeat").start(() -> beat(failure));
         boolean isClean = false;
@@ -149,6 +174,7 @@ final class Wire {
             int kind = thrown == null ? DONE : thrown instanceof CopyRefusedException ? REFUSED : FAILED;
             send(kind, message, 0, Math.min(message.length, LONGEST_MESSAGE));
         } catch (IOException | InterruptedException over) {
+            hasHeartbeatFailed = true;
             LOG.log(Level.DEBUG, () -> "heartbeats of a copy ended reason=" + over.getMessage());
         }
     }
@@ -174,10 +200,14 @@ final class Wire {
         }
     }
 
-    private void deliver(byte[] bytes) throws InterruptedException {
+    private void deliver(byte[] bytes) throws IOException, InterruptedException {
         // After the work's end the rest is dropped, so that the other side gets as far as our result.
         for (boolean isTaken = false; !isTaken && workEnded.getCount() > 0; ) {
             isTaken = received.offer(bytes, 1, TimeUnit.SECONDS);
+            if (!isTaken && hasHeartbeatFailed) {
+                // Work that waits reads nothing, so the end of the stream would never be reached.
+                throw new EOFException();
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.containers.specification.Subvolumes;
+import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.system.HostMounts;
 import io.panal.kernel.system.WriteProbe;
 import io.panal.kernel.testing.RequiresRoot;
@@ -46,6 +47,8 @@ class StandbyCopyTest {
     Path disks;
 
     private final List<Path> mounted = new ArrayList<>();
+    private final MemoryAccount.Claim memory = MemoryAccount.claim("a standby round");
+    private final long usedBytesBefore = MemoryAccount.OF_DAEMON.usedBytes();
     private List<String> volumes = List.of("a");
     private Pause.Work beforePause = () -> {};
     private Pause.Work afterPause = () -> {};
@@ -76,6 +79,9 @@ class StandbyCopyTest {
         for (Path disk : mounted) {
             HostMounts.unmount(disk);
         }
+        assertThat(MemoryAccount.OF_DAEMON.usedBytes())
+                .as("memory after all rounds")
+                .isEqualTo(usedBytesBefore);
     }
 
     private Path data(String volume) {
@@ -101,6 +107,16 @@ class StandbyCopyTest {
     }
 
     private final class Source implements RoundSender.Source {
+        @Override
+        public MemoryAccount.Claim reserveMemory() throws IOException, InterruptedException {
+            new RoundMemory()
+                    .reserve(
+                            memory,
+                            volumes.stream().map(StandbyCopyTest.this::data).toList(),
+                            isStopped);
+            return memory;
+        }
+
         @Override
         public RoundSender.Place find(String volume) {
             return new RoundSender.Place(
@@ -139,6 +155,7 @@ class StandbyCopyTest {
                 standby("to", afterStep).receive(++rounds, volumes, target);
             } finally {
                 sending.thread().join();
+                memory.close();
             }
         }
         return bytes.get();

@@ -32,7 +32,7 @@ final class Forwarder implements Closeable {
     private final int most;
     private final Budget ports;
     private final Map<Target, ForwardedPort> open = new HashMap<>();
-    private final Budget clients = new Budget(2 * Budget.memoryBytes() / Acceptor.RELAY_BYTES);
+    private final Budget clients = Budget.ofMemory("forwarded connections", 2, Acceptor.RELAY_BYTES);
     /// The place in the range to try next, so that a port is used again as late as possible.
     private int next;
 

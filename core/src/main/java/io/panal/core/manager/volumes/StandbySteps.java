@@ -89,6 +89,9 @@ final class StandbySteps {
         } else if (hasPrematureCopy(group, turn.view())) {
             change(group, Standby::invalidated, turn);
             askAgain(group, turn.now());
+        } else if (group.isDormant() || outlivesServices(group)) {
+            change(group, Standby::cancelled, turn);
+            askAgain(group, turn.now().plus(RETRY_DELAY));
         } else if (isPartial(group)) {
             change(group, Standby::cancelled, turn);
             askAgain(group, turn.now());
@@ -102,6 +105,15 @@ final class StandbySteps {
             asking.add(group.origin().name());
             askAgain(group, DisruptionBudget.retryAt(turn));
         }
+    }
+
+    /// Returns whether the services were removed, and a round would not have the last writes of their tasks.
+    private static boolean outlivesServices(StandbyGroup group) {
+        Instant startedAt = group.standby().orElseThrow().round().startedAt();
+        return group.isUnused()
+                && group.lastWriteAt()
+                        .map(last -> group.isRunning() && startedAt.isBefore(last))
+                        .orElse(true);
     }
 
     /// Returns whether the first round waits for a task. It would otherwise copy an empty directory or half of an

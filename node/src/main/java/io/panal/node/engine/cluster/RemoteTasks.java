@@ -46,7 +46,7 @@ public final class RemoteTasks {
     private static final System.Logger LOG = System.getLogger(RemoteTasks.class.getName());
 
     /// Marks a request that needs the role deploy, from a user who is no administrator.
-    private static final String OF_DEPLOYER = "X-Panal-Deployer";
+    private static final String OF_DEPLOYER = Caller.DEPLOYER_HEADER;
 
     private static final int COMMANDS_KEPT = 1000;
     private static final int PIECE_BYTES = 32 << 10;

@@ -17,6 +17,9 @@ import io.panal.http.ClientGoneException;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.http.access.Caller;
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryExhaustedException;
+import io.panal.kernel.memory.MemoryOwner;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.engine.formats.LogOptions;
 import io.panal.node.swarm.Swarm;
@@ -152,6 +155,7 @@ public final class ServiceLogCalls {
 
     private void follow(LogFrames frames, LogOptions options, Sources requested)
             throws IOException, InterruptedException {
+        MemoryOwner owner = MemoryOwner.current();
         Set<Id<Task>> started = new HashSet<>();
         // By node, so that each unreachable node is reported once.
         Map<String, String> missing = new ConcurrentSkipListMap<>();
@@ -166,7 +170,7 @@ public final class ServiceLogCalls {
             do {
                 for (Task task : requested.tasks().apply(view)) {
                     if (task.nodeId().isPresent() && hasContainer(task) && started.add(task.id())) {
-                        readers.execute(() -> read(task, frames, options, missing));
+                        readers.execute(() -> owner.bind().run(() -> read(task, frames, options, missing)));
                     }
                 }
                 if (options.query().follow()) {
@@ -203,7 +207,10 @@ public final class ServiceLogCalls {
     /// @param missing receives the reason, by the task's node
     private void read(Task task, LogFrames frames, LogOptions options, Map<String, String> missing) {
         Map<String, String> attributes = LogPlan.origin(task.nodeId().orElseThrow(), task.serviceId(), task.id());
-        try {
+        try (var memory = MemoryAccount.claim("the log readers")) {
+            if (MemoryOwner.current().isUser()) {
+                memory.awaitSize(TaskLogs.READER_BYTES, TaskLogs.MEMORY_TIMEOUT);
+            }
             logs.read(task, options.query(), frames.lines(options, attributes));
             frames.flush();
         } catch (ClientGoneException | InterruptedIOException gone) {
@@ -211,7 +218,9 @@ public final class ServiceLogCalls {
         } catch (IOException | RuntimeException failure) {
             LOG.log(Level.INFO, () -> "task log not read task=%s reason=%s".formatted(task.id(), failure.getMessage()));
             String node = String.valueOf(task.nodeId().orElseThrow());
-            String reason = UNAVAILABLE.formatted(node);
+            String reason = failure instanceof MemoryExhaustedException
+                    ? String.valueOf(failure.getMessage())
+                    : UNAVAILABLE.formatted(node);
             if (missing.put(node, reason) == null && options.query().follow()) {
                 var line = StandardCharsets.UTF_8.encode(reason + "\n");
                 send(frames, options.shown(Instant.now(), LogPlan.details(attributes), line));

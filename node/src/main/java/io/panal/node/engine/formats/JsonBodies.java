@@ -44,7 +44,19 @@ public final class JsonBodies {
                 status >= 300 ? value : Caller.shown(value).orElseThrow(() -> new HttpRefusal(404, "not found")));
         byte[] line = Arrays.copyOf(json, json.length + 1);
         line[json.length] = '\n';
-        call.exchange().respondJson(status, line);
+        send(call, status, line);
+    }
+
+    /// Sends a user's large response as a stream, so that it stays charged until the client has read it.
+    private static void send(Call call, int status, byte[] json) throws IOException {
+        // The response to a change must not fail after the change was made.
+        if (call.exchange().method().equals("GET") && Caller.chargeDocument(json.length)) {
+            try (OutputStream out = call.exchange().stream(status, Exchange.JSON)) {
+                out.write(json);
+            }
+        } else {
+            call.exchange().respondJson(status, json);
+        }
     }
 
     public static void empty(Call call, int status) throws IOException {
@@ -73,7 +85,7 @@ public final class JsonBodies {
         }
         if (!elements.hasNext()) {
             first.write(LIST_END);
-            call.exchange().respondJson(200, first.toByteArray());
+            send(call, 200, first.toByteArray());
             return;
         }
         try (OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
@@ -114,7 +126,9 @@ public final class JsonBodies {
     }
 
     private static void writeNext(Iterator<? extends JsonNode> elements, OutputStream to) throws IOException {
-        to.write(Codec.JSON.write(elements.next()));
+        byte[] json = Codec.JSON.write(elements.next());
+        boolean _ = Caller.chargeDocument(json.length);
+        to.write(json);
         if (elements.hasNext()) {
             to.write(',');
         }

@@ -4,6 +4,7 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.http.metrics.Exposition;
 import io.panal.http.metrics.Metric;
+import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.system.PressureMeter;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.EventFeed;
@@ -93,6 +94,10 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
         Runtime heap = Runtime.getRuntime();
         out.value(Metric.PANAL_HEAP_USED_BYTES, heap.totalMemory() - heap.freeMemory());
         out.value(Metric.PANAL_HEAP_LIMIT_BYTES, heap.maxMemory());
+        out.value(Metric.PANAL_MEMORY_ACCOUNT_LIMIT_BYTES, MemoryAccount.OF_DAEMON.capacityBytes());
+        out.value(Metric.PANAL_MEMORY_ACCOUNT_QUEUED, MemoryAccount.OF_DAEMON.queueLength());
+        out.value(Metric.PANAL_MEMORY_ACCOUNT_REFUSALS_TOTAL, MemoryAccount.OF_DAEMON.refusals());
+        out.value(Metric.PANAL_MEMORY_ACCOUNT_USED_BYTES, MemoryAccount.OF_DAEMON.usedBytes());
         out.value(Metric.PANAL_DATA_FREE_BYTES, facts.dataRoot().toFile().getUsableSpace());
         out.value(Metric.PANAL_DATA_SIZE_BYTES, facts.dataRoot().toFile().getTotalSpace());
         Exposition.Family waits = out.family(Metric.PANAL_PRESSURE_WAITING_SECONDS_TOTAL);

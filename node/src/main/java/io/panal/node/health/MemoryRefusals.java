@@ -1,0 +1,21 @@
+package io.panal.node.health;
+
+import io.panal.core.model.Condition;
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryExhaustedException;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Reports work that has failed because the daemon's [MemoryAccount] had no room.
+final class MemoryRefusals {
+    private static final Duration RETENTION = Duration.ofMinutes(5);
+
+    private MemoryRefusals() {}
+
+    static Optional<Condition> findCondition() {
+        return MemoryAccount.OF_DAEMON
+                .findRecentRefusal(RETENTION)
+                .map(cause -> Condition.warning(Condition.Kind.MEMORY, cause, MemoryExhaustedException.REMEDY)
+                        .withSubject("daemon"));
+    }
+}

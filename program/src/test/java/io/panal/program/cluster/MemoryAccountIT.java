@@ -1,0 +1,129 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Six volumes with a standby and 14,000 long paths each end no daemon with 256 MB of heap.
+class MemoryAccountIT {
+    private static final List<String> MACHINES = List.of("one", "two");
+    private static final List<String> VOLUMES =
+            IntStream.range(0, 6).mapToObj(number -> "big_v" + number).toList();
+    /// Creates 14,000 empty directories whose paths have 3,965 bytes.
+    private static final String FILL = """
+            set -e
+            cd /var/lib/panal/volumes/%s/_data
+            for level in $(seq 15); do mkdir $(printf %%0250d 0); cd 0*; done
+            seq -f %%0200g 14000 | xargs mkdir
+            """;
+
+    private final Place place = Place.make();
+
+    @Test
+    void largeVolumesFailTogetherAndTakeTurnsApartWhileASmallOneIsServed() throws Exception {
+        try (place) {
+            place.create("--memory=2g", "one", "two");
+            try (var registry = ImageRegistry.in(place, "busybox")) {
+                joinSwarm();
+                List<String> daemons = findDaemons();
+                assertThat(readMetric("one", "heap_limit_bytes")).isBetween(250e6, 270e6);
+                String image = registry.image("busybox");
+                createService("shop_db", image, List.of("shop_db"), "5s");
+                for (String volume : VOLUMES) {
+                    place.docker("one", "volume", "create", volume).must();
+                    place.inside("one", FILL.formatted(volume), Duration.ofMinutes(3))
+                            .must();
+                }
+
+                assertOneRoundOfAllIsRefused(image);
+                assertSeparateRoundsTakeTurns(image);
+
+                assertThat(findDaemons()).isEqualTo(daemons);
+            }
+        }
+    }
+
+    private void assertOneRoundOfAllIsRefused(String image) {
+        createService("big_all", image, VOLUMES, "1h");
+        Eventually.asserted(() -> assertThat(place.panal("one", "doctor").said().replaceAll("\\s+", " "))
+                .contains("no room for a standby round of volumes big_*", "PANAL_DAEMON_HEAP"));
+        place.awaitStandby("one", "shop_db");
+        place.panal("one", "service", "rm", "big_all").must();
+    }
+
+    private void assertSeparateRoundsTakeTurns(String image) {
+        VOLUMES.forEach(volume -> createService(volume, image, List.of(volume), "1h"));
+        Eventually.holds("waiting rounds", () -> readMetric("one", "memory_account_queued"), count -> count >= 4);
+        place.awaitStandby("one", "shop_db");
+        Eventually.holds("whole copies", this::countCopies, count -> count >= 1);
+        assertThat(readMetric("one", "memory_account_queued")).isPositive();
+
+        for (String volume : VOLUMES) {
+            place.panal("one", "service", "rm", volume).must();
+        }
+        Eventually.holds("waiting rounds", () -> readMetric("one", "memory_account_queued"), count -> count == 0);
+        for (String machine : MACHINES) {
+            Eventually.holds("the account", () -> readMetric(machine, "memory_account_used_bytes"), used -> used < 5e5);
+        }
+        assertThat(countCopies()).as("rounds that ran to their end").isLessThan(VOLUMES.size());
+    }
+
+    private long countCopies() {
+        return VOLUMES.stream()
+                .map(volume -> place.panal("one", "volume", "inspect", "-f", "{{.Standby.CopiedAt}}", volume))
+                .filter(result -> result.out().strip().matches("2.*Z"))
+                .count();
+    }
+
+    private void joinSwarm() {
+        place.panal("one", "swarm", "init", "--advertise-addr", place.address("one"))
+                .must();
+        String token =
+                place.docker("one", "swarm", "join-token", "-q", "worker").must();
+        place.docker("two", "swarm", "join", "--token", token, place.address("one") + ":2377")
+                .must();
+        place.docker("one", "volume", "create", "shop_db").must();
+        place.inside("one", "echo row > /var/lib/panal/volumes/shop_db/_data/rows")
+                .must();
+    }
+
+    private void createService(String name, String image, List<String> volumes, String interval) {
+        List<String> words =
+                new ArrayList<>(List.of("service", "create", "-d", "--stop-grace-period=1s", "--name", name));
+        for (String volume : volumes) {
+            words.add(
+                    "--mount=src=%1$s,dst=/%1$s,volume-label=io.panal.volume.standby=%2$s".formatted(volume, interval));
+        }
+        words.addAll(List.of(image, "sleep", "100000"));
+        place.docker("one", words.toArray(String[]::new)).must();
+    }
+
+    private List<String> findDaemons() {
+        return MACHINES.stream()
+                .map(machine -> place.inside(machine, "grep -slx java /proc/[0-9]*/comm | grep .")
+                        .must())
+                .toList();
+    }
+
+    private double readMetric(String machine, String name) {
+        String text = Commands.run(
+                        Map.of(),
+                        List.of(
+                                "curl",
+                                "-s",
+                                "--unix-socket",
+                                place.socket(machine).toString(),
+                                "http://x/metrics"))
+                .must();
+        return text.lines()
+                .filter(line -> line.startsWith("panal_" + name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.split(" ", 2)[1]))
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,28 @@
+package io.panal.tidy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Keeps new shares of the heap from appearing beside the account, see `docs/decisions/memory-account.md`.
+class HeapSharesTest {
+    @Test
+    void onlyTheAccountTakesAShareOfTheHeap() {
+        assertThat(findCallers("Runtime", "maxMemory"))
+                .as("classes that ask for the heap's size instead of claiming from MemoryAccount")
+                .containsExactlyInAnyOrder(
+                        "MemoryAccount",
+                        "HostMetrics", // only reports it
+                        "RatisSettings"); // the replicated log is outside the account
+    }
+
+    private static Stream<String> findCallers(String type, String method) {
+        return Code.MAIN.stream()
+                .flatMap(caller -> caller.getAccessesFromSelf().stream())
+                .filter(access -> access.getName().equals(method)
+                        && access.getTargetOwner().getSimpleName().equals(type))
+                .map(access -> access.getOriginOwner().getSimpleName())
+                .distinct();
+    }
+}
