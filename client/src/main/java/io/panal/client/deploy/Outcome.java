@@ -40,7 +40,8 @@ record Outcome(DeploymentStep step, JsonObject response, Optional<IOException> f
         }
     }
 
-    /// What the daemon says about guards, fences and the addresses of ports. [VolumeNotes] has told the rest.
+    /// Returns the daemon's warnings about guards, fences, deployers and the addresses of ports.
+    /// [VolumeNotes] has told the rest.
     List<String> warnings() {
         List<String> addresses = step.spec().trees("EndpointSpec.Ports").stream()
                 .map(port -> PortConfig.addressIn(port.text("Name")))
@@ -48,14 +49,14 @@ record Outcome(DeploymentStep step, JsonObject response, Optional<IOException> f
                 .toList();
         return response.texts("Warnings").stream()
                 .filter(warning -> warning.startsWith(GuardChanges.WARNING)
-                        || isOfFence(warning)
+                        || namesItsService(warning)
                         || addresses.stream().anyMatch(warning::contains))
-                .map(warning -> "Warning: " + (isOfFence(warning) ? "" : step.subject() + ": ") + warning)
+                .map(warning -> "Warning: " + (namesItsService(warning) ? "" : step.subject() + ": ") + warning)
                 .toList();
     }
 
-    private static boolean isOfFence(String warning) {
-        return warning.contains(Label.FENCE.key());
+    private static boolean namesItsService(String warning) {
+        return warning.contains(Label.FENCE.key()) || warning.contains(Label.TRUST_DEPLOYERS.key());
     }
 
     Optional<FailureKind> trouble() {

@@ -131,9 +131,7 @@ public final class NameClaims {
                                 .count()
                         > 1)
                 .findFirst()
-                .map(object -> describeUse(spec, object, view)
-                        + ". If you mean that one, give the service the label %s=true"
-                                .formatted(Label.TRUST_DEPLOYERS));
+                .map(object -> describeUse(spec, object, view));
     }
 
     private static Stream<Stored<?>> foreignObjects(ServiceSpec spec, View view) {
@@ -144,8 +142,8 @@ public final class NameClaims {
     }
 
     private static String describeUse(ServiceSpec spec, Stored<?> object, View view) {
-        return "service %s uses %s, which belongs to stack %s: the deployers of that stack control it"
-                .formatted(spec.name(), Stacks.nameOf(object, view), Stacks.of(object, view));
+        return "service %s uses %s, which belongs to stack %s: the deployers of that stack control it. An administrator accepts this with the service's label %s=true"
+                .formatted(spec.name(), Stacks.nameOf(object, view), Stacks.of(object, view), Label.TRUST_DEPLOYERS);
     }
 
     private static List<Stored<?>> referencedObjects(ServiceSpec spec, View view) {
