@@ -10,12 +10,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs each row of the manual's table of faults, and compares the result with the row's last three columns.
 class FailoverTableTest {
@@ -54,6 +57,24 @@ class FailoverTableTest {
         if (!outage.startsWith("until")) {
             assertThat(secondsAway).isLessThanOrEqualTo(Integer.parseInt(outage.replace(" s", "")));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void slowTurnsDuringARescueDiscardNoWrite(int turns) {
+        pass(47);
+        Instant failedAt = swarm.world().now();
+        swarm.changeDisk(owner, DiskState.READ_ONLY);
+        BooleanSupplier hasStopped = () -> swarm.view().tasksFenced().isEmpty()
+                && scenario.user.volume(DatabaseScenario.VOLUME).transfer().isPresent();
+        assertThat(swarm.world().until(hasStopped, Duration.ofMinutes(2))).isTrue();
+
+        swarm.machine("leader").flatMap(swarm::managerOn).orElseThrow().slowDown(turns, Duration.ofSeconds(75));
+        swarm.world().advance(Duration.ofSeconds(75L * turns + 30));
+
+        assertThat(scenario.owner()).isEqualTo(standby);
+        var failover = scenario.user.volume(DatabaseScenario.VOLUME).standbys().takeover();
+        assertThat(failover.orElseThrow().copiedAt()).isAfter(failedAt);
     }
 
     private String describeAction(Id<Task> firstTask) {

@@ -2,9 +2,11 @@ package io.panal.core.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.agent.NodeLeases;
 import io.panal.core.codec.Codec;
 import io.panal.core.fence.FenceWarnings;
 import io.panal.core.fence.Fences;
+import io.panal.core.fence.LeaseGrant;
 import io.panal.core.fence.LeaseRequest;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
@@ -151,6 +153,20 @@ class FencesTest {
         assertThat(Fences.isSilenced(task, after(60).view)).isFalse();
         uptime = uptime.plusSeconds(1);
         assertThat(Fences.isSilenced(task, after(2).view)).isTrue();
+    }
+
+    @Test
+    void theLateGrantOfASlowTurnShortensNoLease() {
+        var node = new NodeLeases();
+        Id<Task> task = new Id<>("task");
+        node.adopt(task, 1, Fences.LEASE);
+
+        for (Duration sentAt : List.of(Duration.ofSeconds(74), Duration.ZERO)) {
+            var leases = new LeaseGrant(sentAt, List.of(task), List.of(), List.of());
+            node.granted(liveness.prepareToSend(new ManagerEffect.Grant("session", leases)));
+        }
+
+        assertThat(node.mayAct(task, Duration.ofSeconds(75))).isTrue();
     }
 
     @Test

@@ -6,6 +6,7 @@ import com.sun.jdi.Bootstrap;
 import com.sun.jdi.VirtualMachine;
 import com.sun.jdi.request.EventRequest;
 import io.panal.core.manager.control.Control;
+import io.panal.kernel.time.Deadline;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 class StuckTurnIT {
     private static final List<String> MACHINES = List.of("one", "two", "three");
     private static final String DEBUG_PORT = "5005";
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private final Place place = Place.make();
     private ImageRegistry registry;
@@ -123,8 +125,11 @@ class StuckTurnIT {
 
     /// The period is the input of the test: nothing may happen in it.
     private void assertProcessesSurvive(Duration period) throws InterruptedException {
-        Thread.sleep(period);
-        assertThat(listProcesses()).isEqualTo(processes);
+        Deadline end = Deadline.after(period);
+        while (!end.isOver()) {
+            Thread.sleep(POLL_INTERVAL);
+            assertThat(listProcesses()).isEqualTo(processes);
+        }
     }
 
     private List<String> listProcesses() {

@@ -75,6 +75,7 @@ public final class Dispatcher {
     private final HostChecklists checklists = new HostChecklists(quarantine);
     private Instant watched;
     private Instant resumed;
+    private Instant stallEndedAt = Instant.EPOCH;
     private Instant lastArrival = Instant.EPOCH;
     private Jumps jumps = Jumps.NONE;
 
@@ -105,6 +106,7 @@ public final class Dispatcher {
     public void watch(View view, Instant now) {
         if (watched.plus(Orders.heartbeat(view).multipliedBy(2)).isBefore(now)) {
             resumed = now;
+            stallEndedAt = now;
         }
         watched = now;
     }
@@ -115,6 +117,7 @@ public final class Dispatcher {
     public void leapt(Duration by, Jumps all) {
         watched = watched.plus(by);
         resumed = resumed.plus(by);
+        stallEndedAt = stallEndedAt.plus(by);
         lastArrival = lastArrival.plus(by);
         lastHeard.replaceAll((_, heard) -> heard.plus(by));
         sessions.values().forEach(session -> session.leapt(by));
@@ -266,6 +269,7 @@ public final class Dispatcher {
 
     /// Adds reports to the draft, and marks silent nodes as down.
     public void reconcile(Turn turn) {
+        turn.recordStallEnd(stallEndedAt);
         turn.hearsOnly(node -> sessions.containsKey(node) && !quiet.contains(node));
         if (followsPlannedStop.isEmpty()) {
             followsPlannedStop =

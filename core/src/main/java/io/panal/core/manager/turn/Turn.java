@@ -34,6 +34,7 @@ public final class Turn {
     private final ErrorGate errorGate;
     private Optional<Suspect> suspect = Optional.empty();
     private Predicate<Id<Node>> isHeard = _ -> true;
+    private Instant stallEndedAt = Instant.EPOCH;
     private Predicate<Id<Service>> isConcerned = _ -> true;
     private UnclaimedVolumes unclaimed = new UnclaimedVolumes();
 
@@ -100,6 +101,15 @@ public final class Turn {
 
     public Optional<Suspect> suspect() {
         return suspect;
+    }
+
+    public void recordStallEnd(Instant at) {
+        stallEndedAt = at;
+    }
+
+    /// Returns when the leader last went on after a long turn or pause, in which nodes got no orders.
+    public Instant stallEndedAt() {
+        return stallEndedAt;
     }
 
     public void hearsOnly(Predicate<Id<Node>> nodes) {

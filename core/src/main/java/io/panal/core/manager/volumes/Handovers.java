@@ -182,8 +182,10 @@ final class Handovers {
                 + standby.failure().map(failure -> ": " + failure.reason()).orElse("");
     }
 
+    /// Returns whether the phase has had this much time. A stalled leader must not cost the owner its last round.
     private boolean hasLasted(Duration period) {
-        return !turn.dated(handover.since()).plus(period).isAfter(turn.now());
+        return !turn.dated(handover.since()).plus(period).isAfter(turn.now())
+                && !turn.stallEndedAt().plus(period).isAfter(turn.now());
     }
 
     private Handover nextPhase() {
