@@ -2,10 +2,6 @@ package io.panal.core.access;
 
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
-/// Decides which services may run together in the check of a backup, whoever or whatever has started it.
-///
-/// A service may start there without its data, and so without its passwords. Code that a deployer controls
-/// therefore meets only services which that deployer could enter anyway. An instance serves one view.
 import io.panal.core.model.Label;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Service;
@@ -17,6 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
+/// Decides which services may run together in the check of a backup, whoever or whatever has started it.
+///
+/// A service may start there without its data, and so without its passwords. Code that a deployer controls
+/// therefore meets only services which that deployer could enter anyway. An instance serves one view.
 public final class TrialRights {
     private final View view;
     private final Map<Id<Service>, List<Deployer>> controllers = new TreeMap<>();

@@ -2,7 +2,6 @@ package io.panal.core.access;
 
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
-/// Authorizes a deployer for all that an action on a volume reaches. Each method returns why it is refused.
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -23,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
+/// Authorizes a deployer for all that an action on a volume reaches. Each method returns why it is refused.
 public record VolumeRights(Deployer deployer) {
     /// Authorizes a request. The refusal names nothing that the user may not see.
     public Optional<String> refusal(Volume volume, VolumeReach reach) {

@@ -1,13 +1,13 @@
 package io.panal.core.volume;
 
 import io.panal.core.model.Service;
-/// Recognizes the names that Panal derives for volumes. No spec shows whose data such a volume has.
-///
-/// Standbys, transfers, restores and checks keep their copies in directories that no volume's name can reach.
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+/// Recognizes the names that Panal derives for volumes. No spec shows whose data such a volume has.
+///
+/// Standbys, transfers, restores and checks keep their copies in directories that no volume's name can reach.
 public final class DerivedNames {
     /// Matches the end of the name of a copy that was set aside. Its groups are the reason and the time.
     public static final Pattern COPY_SUFFIX = Pattern.compile("\\.(moved|replaced)-(\\d{8}-\\d{6})x*$");

@@ -1,11 +1,6 @@
 package io.panal.core.volume;
 
 import io.panal.core.model.Id;
-/// Lists the volumes that an action on one volume changes or copies, and the services that it disturbs.
-///
-/// An action takes its volumes from here, and so does its authorization. Each costs as much as it reaches.
-///
-/// @param names the names of the volumes, including those that no task has pinned yet
 import io.panal.core.model.Service;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
@@ -16,6 +11,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
+/// Lists the volumes that an action on one volume changes or copies, and the services that it disturbs.
+///
+/// An action takes its volumes from here, and so does its authorization. Each costs as much as it reaches.
+///
+/// @param names the names of the volumes, including those that no task has pinned yet
 public record VolumeReach(List<String> names) {
     public VolumeReach {
         names = names.stream().distinct().toList();

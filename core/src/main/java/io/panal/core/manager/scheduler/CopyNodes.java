@@ -2,9 +2,6 @@ package io.panal.core.manager.scheduler;
 
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
-/// Says which nodes may get a copy of some volumes when no user has named the node.
-///
-/// @param constraints those of [Label#VOLUME_COPY_NODES] on the swarm and on each volume; all must hold
 import io.panal.core.model.Node;
 import io.panal.core.model.Settings;
 import io.panal.core.model.Volume;
@@ -15,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+/// Says which nodes may get a copy of some volumes when no user has named the node.
+///
+/// @param constraints those of [Label#VOLUME_COPY_NODES] on the swarm and on each volume; all must hold
 public record CopyNodes(List<Constraint> constraints) {
     /// The first release whose leader obeys the label.
     public static final String RELEASE = "0.3.1";

@@ -4,7 +4,6 @@ import io.panal.core.access.Stacks;
 import io.panal.core.access.TrialRights;
 import io.panal.core.model.Label;
 import io.panal.core.model.Service;
-/// Chooses the services that run in the check of a backup. The check and its authorization both use this choice.
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+/// Chooses the services that run in the check of a backup. The check and its authorization both use this choice.
 public final class TrialServices {
     /// Limits the services that start on the checked volumes, because each pair of services is authorized.
     private static final int MOUNTING_MAX = 32;
