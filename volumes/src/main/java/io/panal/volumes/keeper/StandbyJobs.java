@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -116,8 +117,9 @@ final class StandbyJobs {
                     .flatMap(Run::failure);
             Optional<VolumeReports.News> result = run.filter(latest -> latest.goal() instanceof Renew)
                     .flatMap(latest -> latest.job().news());
+            Set<String> whole = kept(group).findAny().isPresent() ? readWholeVolumes(id) : Set.of();
             for (VolumeOrder order : group) {
-                news(order, result, pull)
+                news(order, whole.contains(order.volume().value()), result, pull)
                         .forEach(news -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), news)));
             }
         });
@@ -195,7 +197,10 @@ final class StandbyJobs {
     }
 
     private List<VolumeReports.News> news(
-            VolumeOrder order, Optional<VolumeReports.News> result, Optional<VolumeReports.Failed> pull) {
+            VolumeOrder order,
+            boolean isWhole,
+            Optional<VolumeReports.News> result,
+            Optional<VolumeReports.Failed> pull) {
         List<VolumeReports.News> news = new ArrayList<>();
         if (order.role() instanceof VolumeOrder.DeleteStandby(String id)
                 && !Files.exists(copies.incoming(order.volume(), id))
@@ -203,7 +208,7 @@ final class StandbyJobs {
             news.add(new VolumeReports.NoStandby(id));
         }
         if (order.role() instanceof VolumeOrder.KeepStandby keep) {
-            boolean isWhole = isWhole(keep.standby(), order.volume());
+
             result.map(latest -> switch (latest) {
                         case VolumeReports.Failed(String id, String reason) ->
                             new VolumeReports.RoundFailed(id, keep.round(), reason, false);
@@ -223,12 +228,13 @@ final class StandbyJobs {
         return news;
     }
 
-    private boolean isWhole(String id, Id<Volume> volume) {
+    /// Returns the ids of the volumes of which a standby has a whole copy.
+    private Set<String> readWholeVolumes(String id) {
         try {
-            return copies.standby(id).whole().contains(volume.value());
+            return copies.standby(id).whole();
         } catch (IOException damaged) {
             LOG.log(System.Logger.Level.DEBUG, () -> "could not read a standby reason=" + damaged.getMessage());
-            return false;
+            return Set.of();
         }
     }
 
@@ -269,7 +275,7 @@ final class StandbyJobs {
                     id, goal.round(), "its disk takes no writes: " + diskFailure.get(), true);
         }
         List<String> volumes = goal.volumes().stream().map(Id::value).toList();
-        boolean hasRound = goal.volumes().stream().anyMatch(volume -> isWhole(id, volume));
+        boolean hasRound = !Collections.disjoint(readWholeVolumes(id), volumes);
         if (!hasRound || standby.lastRound().number() < goal.round()) {
             for (Id<Volume> volume : goal.volumes()) {
                 copies.unmarkWhole(copies.incoming(volume, id));

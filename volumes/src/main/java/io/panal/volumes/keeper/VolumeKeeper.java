@@ -24,6 +24,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,11 @@ public final class VolumeKeeper implements AutoCloseable {
     private static final Duration BUSY_PAUSE = Duration.ofSeconds(1);
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(10);
 
+    /// A node with many volumes pauses after each round, or constant news would keep one CPU busy with rounds.
+    private static final Duration PAUSE_PER_ORDER = Duration.ofMillis(2);
+
+    private static final int UNPACED_ORDERS = 100;
+    private static final int PACED_ORDERS_MAX = 1000;
     /// How long a task waits for its volume, for example until its predecessor has stopped.
     private static final Duration TASK_TIMEOUT = Duration.ofMinutes(2);
 
@@ -57,6 +63,9 @@ public final class VolumeKeeper implements AutoCloseable {
 
     /// More steps than any order needs.
     private static final int STEPS_MAX = 4;
+
+    /// A move copies so many volumes at once. Each copy has threads and buffers, and a group may have hundreds.
+    private static final int JOBS_OF_TRANSFER_MAX = 8;
 
     private static final long FREE_STEP_BYTES = 16 << 20;
 
@@ -116,7 +125,8 @@ public final class VolumeKeeper implements AutoCloseable {
     public void start(Consumer<VolumeReports> leader) {
         host.serve(Optional.of(this));
         carrier.pinnedBy(Optional.of(new CarriedPins(copies, () -> orders, this)));
-        thread = Optional.of(LastingThreads.virtual("volumes").start(() -> run(leader)));
+        // A round reads the files of each volume, and would hold one of the few carriers of virtual threads meanwhile.
+        thread = Optional.of(LastingThreads.platform("volumes").start(() -> run(leader)));
     }
 
     /// The leader of a new session needs all reports again.
@@ -149,9 +159,15 @@ public final class VolumeKeeper implements AutoCloseable {
     /// @throws IOException if one is not, with the reason for the user
     public void await(List<Assignment.Claim> claims) throws IOException, InterruptedException {
         Deadline end = Deadline.after(TASK_TIMEOUT);
+        if (claims.isEmpty()) {
+            return;
+        }
+        Round round = await(
+                latest -> claims.stream()
+                        .noneMatch(claim -> latest.owned().get(claim.name()) instanceof VolumeReports.Waiting),
+                end);
         for (Assignment.Claim claim : claims) {
             String name = claim.name();
-            Round round = await(latest -> !(latest.owned().get(name) instanceof VolumeReports.Waiting), end);
             switch (round.owned().get(name)) {
                 case VolumeReports.Kept _ -> {}
                 case VolumeReports.Waiting(String reason) ->
@@ -265,6 +281,8 @@ public final class VolumeKeeper implements AutoCloseable {
                         || reports.reports().stream()
                                 .anyMatch(report -> report.news() instanceof VolumeReports.Waiting);
                 pause = isBusy ? BUSY_PAUSE : IDLE_PAUSE;
+                Thread.sleep(
+                        PAUSE_PER_ORDER.multipliedBy(Math.clamp(present.size() - UNPACED_ORDERS, 0, PACED_ORDERS_MAX)));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -438,10 +456,14 @@ public final class VolumeKeeper implements AutoCloseable {
         jobs.entrySet()
                 .removeIf(each ->
                         !works.containsKey(each.getKey()) && !each.getValue().isRunning());
+        Map<String, Integer> running = new HashMap<>();
+        jobs.forEach((work, job) -> running.merge(work.id(), job.isRunning() ? 1 : 0, Integer::sum));
         works.forEach((work, body) -> {
             if (!jobs.containsKey(work)
+                    && running.getOrDefault(work.id(), 0) < JOBS_OF_TRANSFER_MAX
                     && jobs.keySet().stream().noneMatch(other -> other.volume().equals(work.volume()))) {
                 jobs.put(work, new Job(work.id(), body, this::changed));
+                running.merge(work.id(), 1, Integer::sum);
             }
         });
     }

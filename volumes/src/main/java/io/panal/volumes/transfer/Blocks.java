@@ -26,6 +26,8 @@ final class Blocks implements AutoCloseable {
 
     /// The chunk that was read last.
     final MemorySegment chunk = arena.allocate(CHUNK_BYTES, BLOCK_BYTES);
+    /// Carries a chunk to or from a stream. All volumes of a round share it, because a round may have hundreds.
+    final byte[] piece = new byte[CHUNK_BYTES];
     /// The sums of its blocks.
     final MemorySegment sums = arena.allocate(sumBytes(CHUNK_BYTES), XxHash.BYTES);
 

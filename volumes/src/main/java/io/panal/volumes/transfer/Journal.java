@@ -30,6 +30,9 @@ final class Journal {
     /// It is inside the copy, because no hard link leaves a subvolume of btrfs.
     static final String STAGE = ".panal-round";
 
+    /// Each volume of a round keeps its file open with a buffer of this size.
+    static final int BUFFER_BYTES = 8 << 10;
+
     private static final int NAME_BYTES = 512;
     private static final int FILE_BYTES = 4096;
 
@@ -58,7 +61,7 @@ final class Journal {
         try (var budget = new ListBudget()) {
             sendEntries(source, budget);
         }
-        waiting = Optional.of(meter.create(file));
+        waiting = Optional.of(meter.create(file, BUFFER_BYTES));
         tree.create(STAGE, true);
     }
 

@@ -21,7 +21,6 @@ final class PatchReceiving {
     static final int HOLE = 2;
     static final int MORE_SUMS = 3;
 
-    private final byte[] piece = new byte[Blocks.CHUNK_BYTES];
     private final Blocks blocks;
     private final StoredSums sums;
     private final Meter written;
@@ -95,8 +94,8 @@ final class PatchReceiving {
             if (part == HOLE) {
                 content.punchHole(position, length);
             } else {
-                in.readFully(piece, 0, length);
-                MemorySegment.copy(piece, 0, blocks.chunk, JAVA_BYTE, 0, length);
+                in.readFully(blocks.piece, 0, length);
+                MemorySegment.copy(blocks.piece, 0, blocks.chunk, JAVA_BYTE, 0, length);
                 content.write(blocks.chunk.asSlice(0, length), position);
                 written.add(length);
             }
@@ -125,8 +124,8 @@ final class PatchReceiving {
             out.writeLong(position);
             out.writeInt(length);
             if (part == DATA) {
-                in.readFully(piece, 0, length);
-                out.write(piece, 0, length);
+                in.readFully(blocks.piece, 0, length);
+                out.write(blocks.piece, 0, length);
                 dataBytes += length;
             }
         }

@@ -10,7 +10,7 @@ import java.lang.foreign.MemorySegment;
 
 /// Writes the blocks of a file whose sums differ from the target's, for a [PatchReceiving].
 final class PatchSending {
-    private final byte[] piece = new byte[Blocks.CHUNK_BYTES];
+
     private final Blocks blocks;
 
     /// The target's sums of a large file.
@@ -75,8 +75,8 @@ final class PatchSending {
                 out.writeLong(position + offset);
                 out.writeInt(length);
                 if (change == PatchReceiving.DATA) {
-                    MemorySegment.copy(blocks.chunk, JAVA_BYTE, offset, piece, 0, length);
-                    out.write(piece, 0, length);
+                    MemorySegment.copy(blocks.chunk, JAVA_BYTE, offset, blocks.piece, 0, length);
+                    out.write(blocks.piece, 0, length);
                 }
                 isSent = true;
             }

@@ -202,7 +202,8 @@ public final class RoundSender {
         Path scratch = parts.getFirst().place().scratch();
         Path changes = scratch.resolve("changes");
         try {
-            try (DataOutputStream out = new SpaceMeter(Space.OF_PAUSE, scratch).create(changes)) {
+            try (DataOutputStream out =
+                    new SpaceMeter(Space.OF_PAUSE, scratch).create(changes, SpaceMeter.BUFFER_BYTES)) {
                 pause(() -> {
                     capturedAfter = age.elapsed();
                     scan(Place::data, out, Optional.empty());

@@ -37,7 +37,7 @@ final class SpaceMeter {
     }
 
     /// Writes a new file, whose bytes count.
-    DataOutputStream create(Path path) throws IOException {
+    DataOutputStream create(Path path, int bufferBytes) throws IOException {
         OutputStream file = Files.newOutputStream(path);
         var counted = new BlockOutput() {
             @Override
@@ -51,6 +51,6 @@ final class SpaceMeter {
                 file.close();
             }
         };
-        return new DataOutputStream(new BufferedOutputStream(counted, BUFFER_BYTES));
+        return new DataOutputStream(new BufferedOutputStream(counted, bufferBytes));
     }
 }

@@ -134,7 +134,7 @@ public final class StandbyCopy {
                 var buffers = MemoryAccount.claim("the journals")) {
             try {
                 wire.run(() -> {
-                    buffers.take((long) volumes.size() * SpaceMeter.BUFFER_BYTES);
+                    buffers.take((long) volumes.size() * 2 * Journal.BUFFER_BYTES);
                     Stopwatch age = Stopwatch.started();
                     begin(volumes, wire, blocks, journals);
                     received.set(Optional.of(receive(round, wire, journals, age)));
@@ -161,6 +161,7 @@ public final class StandbyCopy {
         if (!whole.containsAll(volumes)) {
             save(state().applied(whole));
         }
+        State state = state();
         wire.out.writeInt(RoundSender.VERSION);
         wire.out.writeInt(volumes.size());
         for (String volume : volumes) {
@@ -175,7 +176,7 @@ public final class StandbyCopy {
             }
             var journal = new Journal(place, blocks);
             journals.put(volume, journal);
-            clear(volume, journal);
+            clear(volume, journal, state);
             journal.begin(wire.out);
         }
     }
@@ -225,14 +226,15 @@ public final class StandbyCopy {
         if (!state.isApplied()) {
             save(state.applied(whole()));
         }
+        State applied = state();
         for (var journal : journals.entrySet()) {
-            clear(journal.getKey(), journal.getValue());
+            clear(journal.getKey(), journal.getValue(), applied);
             journal.getValue().sums().saveIfPossible();
         }
     }
 
-    private void clear(String volume, Journal journal) throws IOException {
-        journal.clear(state().volumes().getOrDefault(volume, new Top(0, false)).modifiedNanos());
+    private void clear(String volume, Journal journal, State state) throws IOException {
+        journal.clear(state.volumes().getOrDefault(volume, new Top(0, false)).modifiedNanos());
         stepped.run();
     }
 

@@ -47,8 +47,8 @@ final class Wire {
     private static final int FAILED = 3;
     private static final int REFUSED = 4;
     private static final int LONGEST_MESSAGE = 2000;
-    /// The frames that one side reads, writes and queues at least, and the names that its walk holds.
-    private static final int BUFFER_BYTES = 6 * FRAME_BYTES;
+    /// The frames that one side reads, writes and queues at least, its [Blocks#piece], and its walk's names.
+    private static final int BUFFER_BYTES = 6 * FRAME_BYTES + Blocks.CHUNK_BYTES;
 
     private static final int QUEUED_FRAMES_MIN = 2;
     private static final int QUEUED_FRAMES_MAX = 16;
