@@ -67,7 +67,8 @@ public final class NodeLink implements AutoCloseable {
         this.managers = managers;
         this.dialAddress = dialAddress;
         this.services = services;
-        thread = LastingThreads.virtual("node-link").unstarted(this::run);
+        // Leases pass through this thread, so it must not wait for a carrier behind the work for tasks.
+        thread = LastingThreads.platform("node-link").unstarted(this::run);
     }
 
     /// Begins to connect.

@@ -58,7 +58,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private final NodeLink link;
     private final CountDownLatch released = new CountDownLatch(1);
     private final Outbox outgoing = new Outbox(() -> reconnect("the leader does not read this node's messages"));
-    private final Thread sender = LastingThreads.virtual("agent-sender").unstarted(this::sendMessages);
+    /// Sends heartbeats and requests for leases too, so it must not wait for a carrier behind the work for tasks.
+    private final Thread sender = LastingThreads.platform("agent-sender").unstarted(this::sendMessages);
     private final ScheduledExecutorService heartbeats = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("heartbeats").daemon().factory());
     /// Orders last received on the open session; messages come one after the other.
