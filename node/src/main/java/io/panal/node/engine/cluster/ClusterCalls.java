@@ -19,6 +19,7 @@ import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.http.access.Caller;
 import io.panal.http.access.CostlyWork;
+import io.panal.http.access.UserWork;
 import io.panal.kernel.system.PortOwners;
 import io.panal.network.local.LocalNetworks;
 import io.panal.node.engine.formats.JsonBodies;
@@ -43,6 +44,7 @@ public final class ClusterCalls {
     private final SecureRandom random = new SecureRandom();
     private final ClusterApi api;
     private final CostlyWork costly = new CostlyWork(Duration.ofSeconds(10));
+    private final UserWork userWork = new UserWork();
     private final ServiceBodies services;
     private final MovedTags tags;
     private final ManagerDigests digests;
@@ -136,10 +138,11 @@ public final class ClusterCalls {
         ApiRequest completed = isManager ? services.completed(request, view) : request;
         MovedTags.Followed followed =
                 tags.follow(completed, call.exchange().header("User-Agent").orElse(""), view);
-        switch (api.handle(followed.request(), view, standing, Caller.current().visibility())) {
+        switch (userWork.run(() ->
+                api.handle(followed.request(), view, standing, Caller.current().visibility()))) {
             case ApiResult.Answered answered -> JsonBodies.respond(call, answered);
             case ApiResult.Listed listed ->
-                JsonBodies.list(call, listed.elements().iterator());
+                JsonBodies.list(call, userWork.iterate(listed.elements().iterator()));
             case ApiResult.Costly(var response) ->
                 JsonBodies.respond(call, costly.run(Caller.isLimited(), () -> response.apply(Instant.now())));
             case ApiResult.Submit submit -> {
