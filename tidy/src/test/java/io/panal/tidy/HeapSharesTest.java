@@ -13,6 +13,7 @@ class HeapSharesTest {
                 .as("classes that ask for the heap's size instead of claiming from MemoryAccount")
                 .containsExactlyInAnyOrder(
                         "MemoryAccount",
+                        "ActiveMembership", // reports it to the leader, for StackMemory
                         "HostMetrics", // only reports it
                         "RatisSettings"); // the replicated log is outside the account
     }

@@ -142,11 +142,11 @@ public final class SimulatedNodes {
                     isWelcome = true;
                     report(List.copyOf(reported.values()));
                 }
-                case Downward.Orders(String _, Assignments all, var _) -> {
+                case Downward.Orders(String _, Assignments all, var _, var _) -> {
                     send(new Upward.Connected(all.generation()));
                     obey(all.tasks());
                 }
-                case Downward.Changes(String _, var changes, var _) -> {
+                case Downward.Changes(String _, var changes, var _, var _) -> {
                     boolean hasSettings = changes.settings().filter(difference -> !difference.put().isEmpty() || !difference.gone().isEmpty()).isPresent();
                     if (hasSettings || !changes.overlays().isEmpty() || !changes.rest().network().equals(network)) {
                         network = changes.rest().network();

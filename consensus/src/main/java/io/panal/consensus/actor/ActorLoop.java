@@ -219,7 +219,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         cpuTimes.ifPresent(histogram -> histogram.took(Duration.ofNanos(readCpuNanos() - beginNanos)));
     }
 
-    private static long readCpuNanos() {
+    /// Returns the CPU time that the calling thread has used.
+    public static long readCpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 

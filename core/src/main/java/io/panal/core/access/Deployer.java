@@ -1,6 +1,7 @@
 package io.panal.core.access;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.codec.HeapSize;
 import io.panal.core.expansion.ExpansionBudget;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Deployment;
@@ -19,14 +20,17 @@ import io.panal.core.model.User;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
+import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import io.panal.core.text.Printable;
 import io.panal.core.volume.UnclaimedVolumes;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,14 +39,27 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// What a user who is no administrator may change. Each public method returns why it may not; empty if it may.
-public record Deployer(User user, View view) {
-    /// The limit of each stack, so that one user cannot fill the managers' memory or the pool of subnets.
-    private static final int NETWORKS_MAX = 20;
-    private static final int FILES_MAX = 500;
-    private static final int FILE_BYTES_MAX = 16 << 20;
-    private static final int SPEC_BYTES_MAX = 64 << 10;
-    private static final int VOLUMES_MAX = 200;
-    private static final int ROUTES_MAX = 200;
+public final class Deployer {
+    private final User user;
+    private final View view;
+    /// The results for stored services: one request may reach a service through hundreds of volumes.
+    private final Map<Id<Service>, Optional<String>> serviceRefusals = new LinkedHashMap<>();
+
+    private final Map<String, Boolean> ownedVolumes = new LinkedHashMap<>();
+
+    /// Creates the checks for one request. They are not thread-safe.
+    public Deployer(User user, View view) {
+        this.user = user;
+        this.view = view;
+    }
+
+    public User user() {
+        return user;
+    }
+
+    public View view() {
+        return view;
+    }
 
     boolean owns(Stored<?> object) {
         return user.rights().deploys(Stacks.of(object, view));
@@ -75,7 +92,7 @@ public record Deployer(User user, View view) {
         var rights = new ServiceRights(this, view, stack);
         return refusalOfStack(stack).or(() -> switch (object) {
             case Service service ->
-                rights.refusal(service.spec())
+                findExcess(service, rights)
                         .map(reason -> "service %s already has more than this user may give it: %s"
                                 .formatted(service.spec().name(), reason));
             case Task task -> refusalOfTask(task, rights);
@@ -87,6 +104,21 @@ public record Deployer(User user, View view) {
                 AllowedFields.forbidden(secret.spec().labels()).map(this::onlyAdministrators);
             case Stored<?> _ -> Optional.empty();
         });
+    }
+
+    private Optional<String> findExcess(Service service, ServiceRights rights) {
+        Optional<String> refusal =
+                Objects.requireNonNullElseGet(serviceRefusals.get(service.id()), () -> rights.refusal(service.spec()));
+        serviceRefusals.put(service.id(), refusal);
+        return refusal;
+    }
+
+    /// Returns whether a volume and all services that mount it belong to this user's stacks.
+    boolean ownsVolume(String name) {
+        return ownedVolumes.computeIfAbsent(
+                name,
+                _ -> view.volumeNamed(name).stream().allMatch(this::owns)
+                        && view.servicesMounting(name).stream().allMatch(this::owns));
     }
 
     /// A task may be older than its service's spec.
@@ -138,9 +170,7 @@ public record Deployer(User user, View view) {
 
     private boolean isStack(String name) {
         return !view.servicesOfStack(name).isEmpty()
-                || view.users().all().stream()
-                        .anyMatch(other ->
-                                !other.isRemoved() && other.rights().deploy().contains(name));
+                || !view.inStack(Kind.USER, name).isEmpty();
     }
 
     public Optional<String> refusalToCreate(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
@@ -184,8 +214,14 @@ public record Deployer(User user, View view) {
     }
 
     public Optional<String> refusalOfSize(Object spec) {
-        return Codec.BINARY.write(spec).length > SPEC_BYTES_MAX
-                ? Optional.of(onlyAdministrators("a spec of more than %d KiB".formatted(SPEC_BYTES_MAX >> 10)))
+        long values = (spec instanceof ServiceSpec service ? service.measure() : HeapSize.of(spec)).values();
+        if (values > StackLimit.SPEC_VALUES.max()) {
+            return Optional.of(onlyAdministrators(
+                    "a spec of more than %d list entries and labels".formatted(StackLimit.SPEC_VALUES.max())));
+        }
+        return Codec.BINARY.write(spec).length > StackLimit.SPEC_BYTES.max()
+                ? Optional.of(
+                        onlyAdministrators("a spec of more than %d KiB".formatted(StackLimit.SPEC_BYTES.max() >> 10)))
                 : Optional.empty();
     }
 
@@ -209,8 +245,11 @@ public record Deployer(User user, View view) {
 
     /// A volume counts before it is pinned, because one spec can name hundreds.
     private Optional<String> refusalOfVolumeCount(ServiceSpec spec, String stack) {
+        if (spec.mounts().isEmpty()) {
+            return Optional.empty();
+        }
         Set<String> names = Stream.concat(
-                        inStack(view.volumes().all(), spec.labels()).map(Volume::name),
+                        inStack(Kind.VOLUME, spec.labels()).map(Volume::name),
                         view.servicesOfStack(stack).stream()
                                 .flatMap(service -> view.mounts().namesOf(service.id())))
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -219,8 +258,8 @@ public record Deployer(User user, View view) {
                         mount.type().equals("volume") && !mount.source().isEmpty())
                 .map(ContainerSpec.Mount::source)
                 .toList());
-        return grows && names.size() > VOLUMES_MAX
-                ? Optional.of(onlyAdministrators("more than %d volumes in a stack".formatted(VOLUMES_MAX)))
+        return grows && names.size() > StackLimit.VOLUMES.max()
+                ? Optional.of(onlyAdministrators("more than %d volumes in a stack".formatted(StackLimit.VOLUMES.max())))
                 : Optional.empty();
     }
 
@@ -235,9 +274,9 @@ public record Deployer(User user, View view) {
                                                 .routes()
                                                 .size())
                                         .sum()
-                        > ROUTES_MAX;
+                        > StackLimit.ROUTES.max();
         return isTooMany
-                ? Optional.of(onlyAdministrators("more than %d routes in a stack".formatted(ROUTES_MAX)))
+                ? Optional.of(onlyAdministrators("more than %d routes in a stack".formatted(StackLimit.ROUTES.max())))
                 : Optional.empty();
     }
 
@@ -257,8 +296,8 @@ public record Deployer(User user, View view) {
                         "the name %s, by which an administrator's service calls its auth service".formatted(name)));
     }
 
-    private <T extends Stored<T>> Stream<T> inStack(Collection<T> all, Map<String, String> labels) {
-        return all.stream().filter(object -> Stacks.of(object, view).equals(Stacks.of(labels)));
+    private <T extends Stored<T>> Stream<T> inStack(Kind<T> kind, Map<String, String> labels) {
+        return view.inStack(kind, Stacks.of(labels)).stream();
     }
 
     public Optional<String> refusalToCreate(Network.NetworkSpec spec) {
@@ -279,8 +318,10 @@ public record Deployer(User user, View view) {
                 return Optional.of("Options " + key);
             }
         }
-        boolean isFull = inStack(view.networks().all(), spec.labels()).count() >= NETWORKS_MAX;
-        return isFull ? Optional.of("more than %d networks in a stack".formatted(NETWORKS_MAX)) : Optional.empty();
+        boolean isFull = inStack(Kind.NETWORK, spec.labels()).count() >= StackLimit.NETWORKS.max();
+        return isFull
+                ? Optional.of("more than %d networks in a stack".formatted(StackLimit.NETWORKS.max()))
+                : Optional.empty();
     }
 
     public Optional<String> refusalToCreate(Secret.SecretSpec spec) {
@@ -293,7 +334,7 @@ public record Deployer(User user, View view) {
 
     /// A rollback may bring back a label whose secret was removed.
     private boolean isSpokenFor(String secret) {
-        return view.services().all().stream()
+        return view.namingSecret(Kind.SERVICE, secret).stream()
                 .anyMatch(service -> Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
                         .anyMatch(spec -> wouldMean(spec, secret) && !mayHaveWritten(service, spec)));
     }
@@ -317,19 +358,18 @@ public record Deployer(User user, View view) {
     /// A secret or a config.
     public Optional<String> refusalToCreateFile(String name, Map<String, String> labels, String data) {
         var files = Stream.concat(
-                        inStack(view.secrets().all(), labels)
-                                .map(secret -> secret.spec().data()),
-                        inStack(view.configs().all(), labels)
-                                .map(config -> config.spec().data()))
+                        inStack(Kind.SECRET, labels).map(secret -> secret.spec().data()),
+                        inStack(Kind.CONFIG, labels).map(config -> config.spec().data()))
                 .mapToLong(String::length)
                 .summaryStatistics();
-        boolean isTooMuch = files.getCount() >= FILES_MAX || files.getSum() + data.length() > FILE_BYTES_MAX;
+        boolean isTooMuch = files.getCount() >= StackLimit.FILES.max()
+                || files.getSum() + data.length() > StackLimit.FILE_BYTES.max();
         return refusalOfName(name, labels)
                 .or(() -> refusalOfSize(labels))
                 .or(() -> AllowedFields.forbidden(labels)
                         .or(() -> isTooMuch
                                 ? Optional.of("more than %d secrets and configs, or %d MiB of them, in a stack"
-                                        .formatted(FILES_MAX, FILE_BYTES_MAX >> 20))
+                                        .formatted(StackLimit.FILES.max(), StackLimit.FILE_BYTES.max() >> 20))
                                 : Optional.empty())
                         .or(() -> isRepository(name, Stacks.of(labels))
                                 ? Optional.of("the Name %s, which stands for a repository of backups".formatted(name))
@@ -339,11 +379,13 @@ public record Deployer(User user, View view) {
 
     /// A leader of release 0.2.0 would take such a secret for the repository.
     private boolean isRepository(String name, String stack) {
-        Stream<Map<String, String>> mounted = view.servicesOfStack(stack).stream()
+        Stream<Map<String, String>> mounted = view.namingSecret(Kind.SERVICE, name).stream()
+                .filter(service -> Stacks.of(service, view).equals(stack))
                 .flatMap(service -> Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
                         .flatMap(spec -> VolumeUse.of(service, spec.taskTemplate(), 1).stream()))
                 .map(VolumeUse::labels);
-        return Stream.concat(mounted, view.volumes().all().stream().map(Volume::labels))
+        return Stream.concat(
+                        mounted, view.namingSecret(Kind.VOLUME, name).stream().map(Volume::labels))
                 .anyMatch(labels -> {
                     String named = VolumeSettings.of(labels).repository();
                     return name.equals(named) || name.equals(Stacks.of(labels) + "_" + named);

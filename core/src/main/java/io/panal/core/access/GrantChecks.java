@@ -1,7 +1,7 @@
 package io.panal.core.access;
 
-import io.panal.core.agent.FileTemplate;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.FileTemplate;
 import io.panal.core.model.Id;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Settings;

@@ -131,8 +131,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
             boolean isOwn = VolumeUse.isName(name)
                     && name.startsWith(stack + "_")
                     && Stacks.of(labels).equals(stack)
-                    && view.volumeNamed(name).stream().allMatch(deployer::owns)
-                    && view.servicesMounting(name).stream().allMatch(deployer::owns);
+                    && deployer.ownsVolume(name);
             if (!isOwn) {
                 return Optional.of(deployer.onlyAdministrators("volume %s in ContainerSpec.Mounts".formatted(name))
                         + ". A stack's own volume is named %1$s_..., is mounted with the label %2$s=%1$s, and by no other stack"

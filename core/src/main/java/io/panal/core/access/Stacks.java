@@ -11,6 +11,7 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.User;
 import io.panal.core.model.Volume;
+import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -68,9 +69,7 @@ public final class Stacks {
 
     /// Returns the users who may deploy a stack and are no administrators.
     static Stream<User> deployersOf(String stack, View view) {
-        return view.users().all().stream()
-                .filter(user -> !user.isRemoved()
-                        && !user.rights().admin()
-                        && user.rights().deploys(stack));
+        return view.inStack(Kind.USER, stack).stream()
+                .filter(user -> !user.rights().admin());
     }
 }

@@ -6,13 +6,16 @@ import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.Settings;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskExtensions;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskTemplate;
+import io.panal.core.setting.LabelPlace;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -115,6 +118,55 @@ public record Assignment(
         return with(extensions, hostPorts, changed);
     }
 
+    /// Returns whether both tasks have the same settings from their service and their revision.
+    boolean hasSameSpec(Assignment other) {
+        return Objects.equals(spec, other.spec)
+                && Objects.equals(service, other.service)
+                && extensions.equals(other.extensions)
+                && registryAuth.equals(other.registryAuth)
+                && pull.equals(other.pull);
+    }
+
+    Assignment withSpecOf(Assignment other) {
+        return new Assignment(
+                task,
+                slot,
+                desired,
+                other.service,
+                other.spec,
+                other.extensions,
+                hostPorts,
+                attachments,
+                onIngress,
+                onHost,
+                files,
+                other.registryAuth,
+                managerDigest,
+                volumes,
+                other.pull,
+                fence);
+    }
+
+    Assignment withoutSpec() {
+        return new Assignment(
+                task,
+                slot,
+                desired,
+                new ServiceIdentity(service.id(), "", Map.of()),
+                TaskSpec.EMPTY,
+                Optional.empty(),
+                hostPorts,
+                attachments,
+                onIngress,
+                onHost,
+                files,
+                "",
+                managerDigest,
+                volumes,
+                Optional.empty(),
+                fence);
+    }
+
     private Assignment with(
             Optional<TaskExtensions> extensions, List<PortConfig> hostPorts, Map<String, String> files) {
         return new Assignment(
@@ -159,6 +211,10 @@ public record Assignment(
             String name,
             Map<String, String> labels,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isConfined) {
+        public ServiceIdentity {
+            labels = Settings.withCachedSettings(labels, LabelPlace.SERVICE);
+        }
+
         public ServiceIdentity(Id<Service> id, String name, Map<String, String> labels) {
             this(id, name, labels, false);
         }

@@ -39,9 +39,8 @@ public record Assignments(
         managers = List.copyOf(managers);
     }
 
-    Assignments withFiles(UnaryOperator<String> change) {
-        List<Assignment> changed =
-                tasks.stream().map(task -> task.withFiles(change)).toList();
+    Assignments mapTasks(UnaryOperator<Assignment> change) {
+        List<Assignment> changed = tasks.stream().map(change).toList();
         return new Assignments(
                 generation, changed, volumes, network, managers, heartbeat, role, trust, membership, logs, checklist);
     }

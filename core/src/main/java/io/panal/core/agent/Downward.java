@@ -8,6 +8,7 @@ import io.panal.core.model.Node;
 import io.panal.core.sharing.LeaderWord;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /// A message from the leader to a node.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
@@ -18,12 +19,16 @@ public sealed interface Downward {
     /// The first orders of a session.
     ///
     /// @param files see [LastOrders]
-    record Orders(String session, Assignments assignments, List<String> files) implements Downward {}
+    /// @param sharedSpecs for each task that comes without its spec, the id of the task that has it
+    record Orders(String session, Assignments assignments, List<String> files, Map<String, String> sharedSpecs)
+            implements Downward {}
 
     /// Changes to the previous orders of the session.
     ///
     /// @param files see [LastOrders]
-    record Changes(String session, OrderChanges changes, List<String> files) implements Downward {}
+    /// @param sharedSpecs for each task that comes without its spec, the id of the task that has it
+    record Changes(String session, OrderChanges changes, List<String> files, Map<String, String> sharedSpecs)
+            implements Downward {}
 
     /// The answer to [Upward.Hosts].
     ///

@@ -1,5 +1,6 @@
 package io.panal.core.agent;
 
+import io.panal.core.codec.Release;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,18 @@ import java.util.function.UnaryOperator;
 public final class LastOrders {
     private Optional<Assignments> last = Optional.empty();
 
+    private final boolean sharesSpecs;
+
+    /// For a node, and for the leader's session with a node of this release.
+    public LastOrders() {
+        this(Release.CURRENT);
+    }
+
+    /// @param nodeRelease the release of the node; one before 0.3.1 needs the spec with each task
+    public LastOrders(String nodeRelease) {
+        sharesSpecs = !Release.isOlder(nodeRelease, "0.3.1");
+    }
+
     /// At the leader: the message that gives the node these orders.
     public Downward told(String session, Assignments next) {
         Optional<Assignments> previous = last;
@@ -21,18 +34,22 @@ public final class LastOrders {
         Map<String, String> numbers = new LinkedHashMap<>();
         UnaryOperator<String> numbered =
                 content -> numbers.computeIfAbsent(content, _ -> Integer.toString(numbers.size()));
+        var specs = new SharedSpecs();
+        Map<String, String> references = new LinkedHashMap<>();
+        UnaryOperator<Assignment> compact =
+                task -> (sharesSpecs ? specs.strip(task, references) : task).withFiles(numbered);
         if (previous.isPresent()) {
-            OrderChanges changes = OrderChanges.between(previous.get(), next).withFiles(numbered);
-            return new Downward.Changes(session, changes, List.copyOf(numbers.keySet()));
+            OrderChanges changes = OrderChanges.between(previous.get(), next).mapTasks(compact);
+            return new Downward.Changes(session, changes, List.copyOf(numbers.keySet()), references);
         }
-        Assignments whole = next.withFiles(numbered);
-        return new Downward.Orders(session, whole, List.copyOf(numbers.keySet()));
+        Assignments whole = next.mapTasks(compact);
+        return new Downward.Orders(session, whole, List.copyOf(numbers.keySet()), references);
     }
 
     /// At the node: the orders in a message.
     public Assignments heard(Downward.Orders orders) {
         Assignments whole =
-                orders.assignments().withFiles(number -> orders.files().get(Integer.parseInt(number)));
+                orders.assignments().mapTasks(expansion(new SharedSpecs(), orders.sharedSpecs(), orders.files()));
         last = Optional.of(whole);
         return whole;
     }
@@ -42,13 +59,22 @@ public final class LastOrders {
     /// @throws IllegalStateException if the changes do not follow the orders that this node has
     public Assignments heard(Downward.Changes news) {
         List<String> files = shared(news.files());
-        OrderChanges changes = news.changes().withFiles(number -> files.get(Integer.parseInt(number)));
+        var specs = new SharedSpecs();
+        if (!news.changes().tasks().put().isEmpty()) {
+            last.ifPresent(known -> known.tasks().forEach(specs::remember));
+        }
+        OrderChanges changes = news.changes().mapTasks(expansion(specs, news.sharedSpecs(), files));
         Assignments previous = last.filter(known -> known.generation() == changes.since())
                 .orElseThrow(() -> new IllegalStateException(
                         "changes of orders that this node does not have: generation " + changes.since()));
         Assignments next = changes.on(previous);
         last = Optional.of(next);
         return next;
+    }
+
+    private static UnaryOperator<Assignment> expansion(
+            SharedSpecs specs, Map<String, String> references, List<String> files) {
+        return task -> specs.restore(task, references).withFiles(number -> files.get(Integer.parseInt(number)));
     }
 
     /// Prefers the copies that earlier tasks have, or tasks that arrive one by one would each keep their own.

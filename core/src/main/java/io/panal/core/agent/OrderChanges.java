@@ -130,9 +130,8 @@ public record OrderChanges(
                         .filter(difference -> !difference.isEmpty()));
     }
 
-    OrderChanges withFiles(UnaryOperator<String> change) {
-        List<Assignment> put =
-                tasks.put().stream().map(task -> task.withFiles(change)).toList();
+    OrderChanges mapTasks(UnaryOperator<Assignment> change) {
+        List<Assignment> put = tasks.put().stream().map(change).toList();
         var changedTasks = new Difference<>(put, tasks.gone());
         return new OrderChanges(since, rest, changedTasks, volumes, known, overlays, nodes, settings, certificates);
     }

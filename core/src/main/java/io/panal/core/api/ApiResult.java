@@ -3,6 +3,7 @@ package io.panal.core.api;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +63,8 @@ public sealed interface ApiResult {
                 case Response.Refused(String reason) -> Answered.refused(400, reason);
                 case Response.OutOfSequence(String reason) -> Answered.refused(500, reason);
                 case Response.Unsupported(String reason) -> Answered.refused(501, reason);
-                case Response.Unavailable(String reason) -> Answered.refused(500, reason);
+                case Response.Unavailable(String reason) ->
+                    Answered.refused(response.equals(Responses.THROTTLED) ? 429 : 500, reason);
             };
         }
     }

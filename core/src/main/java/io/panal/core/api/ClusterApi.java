@@ -124,7 +124,7 @@ public final class ClusterApi {
             case NETWORK_REMOVE ->
                 withoutResponse(
                         new Command.RemoveNetwork(Lookup.network(view, name).id()));
-            case VOLUME_LIST -> PinnedVolumeCalls.list(view);
+            case VOLUME_LIST -> PinnedVolumeCalls.list(ask);
             case VOLUME_INSPECT -> PinnedVolumeCalls.inspect(view, name);
             case VOLUME_REMOVE -> PinnedVolumeCalls.submit(name, new VolumeRequest.Remove());
             case VOLUME_MOVE ->

@@ -20,10 +20,10 @@ import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWaits;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -37,14 +37,17 @@ import tools.jackson.databind.node.ObjectNode;
 final class PinnedVolumeCalls {
     private PinnedVolumeCalls() {}
 
-    static ApiResult list(View view) {
+    static ApiResult list(Ask ask) {
+        View view = ask.view();
+        Map<String, ObjectNode> standbys = new TreeMap<>();
         return new ApiResult.Listed(view.volumes().all().stream()
+                .filter(ask::sees)
                 .sorted(Comparator.comparing(Volume::name))
-                .map(volume -> shown(volume, view)));
+                .map(volume -> shown(volume, view, standbys)));
     }
 
     static ApiResult inspect(View view, String name) {
-        return ApiResult.Answered.json(200, shown(require(view, name), view));
+        return ApiResult.Answered.json(200, shown(require(view, name), view, new TreeMap<>()));
     }
 
     private static Volume require(View view, String name) {
@@ -60,7 +63,9 @@ final class PinnedVolumeCalls {
 
     /// `State` is `ready`, `expected`, `missing`, `removing`, `down`, `node removed` or `no node`. `Problem`
     /// says why the data cannot be read, and `Notice` what the owner waits for.
-    private static ObjectNode shown(Volume volume, View view) {
+    ///
+    /// @param standbys the standbys that this response has described, by the first volume of each group
+    private static ObjectNode shown(Volume volume, View view, Map<String, ObjectNode> standbys) {
         ObjectNode node = JsonNodeFactory.instance
                 .objectNode()
                 .put("ID", volume.id().value())
@@ -117,7 +122,11 @@ final class PinnedVolumeCalls {
                 .flatMap(Volume.Checks::lastGood)
                 .ifPresent(last -> node.set("LastGoodCheck", shown(last, "Snapshot")));
         VolumeSettings.backupDueAt(volume).ifPresent(due -> node.set("BackupDueAt", Codec.JSON.tree(due)));
-        StandbyGroup.of(volume, view).ifPresent(group -> addStandby(node.putObject("Standby"), group, view));
+        StandbyGroup.of(volume, view)
+                .ifPresent(group -> node.set(
+                        "Standby",
+                        standbys.computeIfAbsent(group.volumes().getFirst().name(), _ -> describeStandby(group, view))
+                                .deepCopy()));
         volume.standbys().takeover().ifPresent(last -> {
             ObjectNode takeover = ((ObjectNode) Codec.JSON.tree(last)).without("Loss");
             last.loss().ifPresent(loss -> takeover.put("LossSeconds", loss.toSeconds()));
@@ -128,7 +137,8 @@ final class PinnedVolumeCalls {
 
     /// `Obstacle` says why the standby could not take over at all, `Refusal` why not now, and `Error` why its last
     /// round has failed. `LossSeconds` is the period whose writes it may lack; it is absent while a task may write.
-    private static void addStandby(ObjectNode node, StandbyGroup group, View view) {
+    private static ObjectNode describeStandby(StandbyGroup group, View view) {
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
         Optional<Id<Node>> place = group.standby().map(Standby::node);
         node.put("NodeID", place.map(Id::value).orElse(""))
                 .put("Hostname", place.map(id -> VolumeWaits.hostname(id, view)).orElse(""))
@@ -162,6 +172,7 @@ final class PinnedVolumeCalls {
                 .flatMap(Standby::outage)
                 .filter(outage -> outage.fault() == Standby.Fault.DOWN)
                 .ifPresent(outage -> node.set("LostAt", Codec.JSON.tree(outage.since())));
+        return node;
     }
 
     /// The tasks that should run with the volume. One `IsBlocked` if another of its volumes is not on the same
@@ -170,8 +181,8 @@ final class PinnedVolumeCalls {
         for (Mounts.User user : view.mounts().usersOf(volume.name())) {
             Service service = view.services().require(user.service());
             for (Task task : VolumeClaims.pinnedTo(volume.name(), user, view)) {
-                List<Volume> claimed = task.isDesired() ? VolumeClaims.of(task, view) : List.of();
-                if (claimed.contains(volume)) {
+
+                if (task.isDesired() && VolumeClaims.claims(task, volume, view)) {
                     list.addObject()
                             .put("ID", task.id().value())
                             .put("Service", service.spec().name())
@@ -179,7 +190,7 @@ final class PinnedVolumeCalls {
                             .put("Error", task.status().err())
                             .put(
                                     "IsBlocked",
-                                    claimed.stream()
+                                    VolumeClaims.of(task, view).stream()
                                             .anyMatch(other -> !other.owner().equals(volume.owner())));
                 }
             }

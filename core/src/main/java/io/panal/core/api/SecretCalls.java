@@ -1,11 +1,11 @@
 package io.panal.core.api;
 
-import io.panal.core.agent.FileTemplate;
 import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Config;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.FileTemplate;
 import io.panal.core.model.Id;
 import io.panal.core.model.Secret;
 import io.panal.core.store.PrunedFile;

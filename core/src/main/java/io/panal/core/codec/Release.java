@@ -42,7 +42,9 @@ public final class Release {
     ///
     /// @return empty if every release can
     public static Optional<String> neededBy(Object value) {
-        return marks(value).max(Comparator.comparing(Version::parse));
+        Set<String> marks = new LinkedHashSet<>();
+        collectMarks(value, marks);
+        return marks.stream().max(Comparator.comparing(Version::parse));
     }
 
     /// @param release such as `0.2.0`; empty for the first release
@@ -71,26 +73,26 @@ public final class Release {
         }
     }
 
-    private static Stream<String> marks(Object value) {
-        return switch (value) {
-            case Optional<?> some -> some.stream().flatMap(Release::marks);
-            case Collection<?> all -> all.stream().flatMap(Release::marks);
-            case Map<?, ?> all -> all.values().stream().flatMap(Release::marks);
-            case Record record
-            when MAY_BE_NEWER.get(record.getClass()) ->
-                Stream.concat(
-                        Stream.ofNullable(record.getClass().getAnnotation(Since.class))
-                                .map(Since::value),
-                        COMPONENTS.get(record.getClass()).stream()
-                                .flatMap(component -> marks(component, valueOf(component, record))));
-            default -> Stream.empty();
-        };
-    }
-
-    private static Stream<String> marks(RecordComponent component, Optional<Object> value) {
-        return value.stream()
-                .flatMap(held -> Stream.concat(
-                        Stream.ofNullable(component.getAnnotation(Since.class)).map(Since::value), marks(held)));
+    private static void collectMarks(Object value, Set<String> marks) {
+        if (value instanceof Optional<?> optional) {
+            optional.ifPresent(element -> collectMarks(element, marks));
+        } else if (value instanceof Collection<?> elements) {
+            elements.forEach(element -> collectMarks(element, marks));
+        } else if (value instanceof Map<?, ?> map) {
+            collectMarks(map.values(), marks);
+        } else if (value instanceof Record record && MAY_BE_NEWER.get(record.getClass())) {
+            Optional.ofNullable(record.getClass().getAnnotation(Since.class))
+                    .map(Since::value)
+                    .ifPresent(marks::add);
+            for (RecordComponent component : COMPONENTS.get(record.getClass())) {
+                valueOf(component, record).ifPresent(held -> {
+                    Optional.ofNullable(component.getAnnotation(Since.class))
+                            .map(Since::value)
+                            .ifPresent(marks::add);
+                    collectMarks(held, marks);
+                });
+            }
+        }
     }
 
     /// @return empty if the value is the default that an older release assumes

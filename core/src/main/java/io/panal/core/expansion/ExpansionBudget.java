@@ -1,20 +1,22 @@
 package io.panal.core.expansion;
 
-import io.panal.core.agent.FileTemplate;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.FileTemplate;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskTemplate;
-import io.panal.core.model.VolumeUse;
+import io.panal.core.setting.Setting;
+import io.panal.core.store.Footprints;
+import io.panal.core.store.TaskFileSizes;
 import io.panal.core.store.View;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Judges what a spec becomes when its templates are filled in for each of its tasks.
@@ -28,143 +30,144 @@ public final class ExpansionBudget {
     /// The same for all tasks of a deployer's stack, because no container's limit covers that memory.
     private static final int STACK_FILES_BYTES_MAX = 128 << 20;
 
+    private static final int NAME_TEMPLATE_CHARACTERS_MAX = 256;
+    private static final Pattern REPETITION = Pattern.compile("\\{\\{[-\\s]*(range|template|block)\\b");
+
     private ExpansionBudget() {}
 
-    /// Why the swarm cannot take this spec; empty if it can.
+    /// Why the swarm cannot take this spec; empty if it can. It expands no template, and reads no other service.
     public static Optional<String> refusal(ServiceSpec spec, View view) {
-        Optional<ContainerSpec> container = spec.taskTemplate().containerSpec();
-        if (container.isEmpty()) {
-            return Optional.empty();
-        }
-        if (TaskPayloads.storedBytes(container.get(), view) > FILES_BYTES_MAX) {
+        TaskFileSizes files = TaskFileSizes.measure(spec.taskTemplate(), spec.labels(), view);
+        if (files.copiedBytes() > FILES_BYTES_MAX) {
             return Optional.of(
                     "the secrets and configs of a task may have %d MiB in base 64".formatted(FILES_BYTES_MAX >> 20));
         }
-        if (tasks(spec, view) > 0 && ofFiles(container.get(), spec, view) > FileTemplate.TASK_BYTES_MAX) {
+        int nodes = view.nodes().size();
+        if (spec.peakTasks(nodes) > 0 && files.templateBytes() > FileTemplate.TASK_BYTES_MAX) {
             return Optional.of("the templates of a task become more than %d MiB in base 64: insert less"
                     .formatted(FileTemplate.TASK_BYTES_MAX >> 20));
         }
-        return excess(spec, view.services().all(), FileTemplate.SWARM_BYTES_MAX, view)
-                .map("the swarm cannot take %s: use smaller templates, or fewer replicas"::formatted);
+        Optional<Service> previous = view.serviceNamed(spec.name());
+        long bytes = measureTemplates(spec, files, view);
+        long ofOthers = view.footprints().total().templateBytesOn(nodes)
+                - previous.map(service -> view.footprints().of(service).templateBytesOn(nodes))
+                        .orElse(0L);
+        boolean isExceeded = bytes + ofOthers > FileTemplate.SWARM_BYTES_MAX
+                && bytes
+                        > previous.map(service -> readTemplateBytes(service, view))
+                                .orElse(0L);
+        return isExceeded
+                ? Optional.of("the swarm cannot take %s: use smaller templates, or fewer replicas"
+                        .formatted(describeTemplates(FileTemplate.SWARM_BYTES_MAX)))
+                : Optional.empty();
     }
 
     /// What a deployer's stack would have beyond its share; empty if it fits.
     public static Optional<String> excessOfStack(ServiceSpec spec, String stack, View view) {
-        Collection<Service> services = view.servicesOfStack(stack);
         TaskTemplate template = TaskTemplate.ofAny(spec.labels()).confined();
         if (spec.taskTemplate().containerSpec().stream()
                 .flatMap(container -> container.env().stream())
                 .anyMatch(variable -> template.expand(variable).isEmpty())) {
             return Optional.of("templates in ContainerSpec.Env that need so much work");
         }
-        return excess(spec, services, STACK_BYTES_MAX, view)
-                .or(() -> growth(spec, services, each -> copiedBytes(each, view)) > STACK_FILES_BYTES_MAX
-                        ? Optional.of("more than %d MiB of secrets and configs for all tasks together"
-                                .formatted(STACK_FILES_BYTES_MAX >> 20))
-                        : Optional.empty());
-    }
-
-    private static Optional<String> excess(ServiceSpec spec, Collection<Service> services, int bytesMax, View view) {
-        return growth(spec, services, each -> bytes(each, view)) > bytesMax
-                ? Optional.of("templates that become more than %d MiB for all tasks together".formatted(bytesMax >> 20))
+        if (hasCostlyNameTemplate(spec)) {
+            return Optional.of(
+                    "a template with `range`, `template` or more than %d characters in a host name or a volume's label"
+                            .formatted(NAME_TEMPLATE_CHARACTERS_MAX));
+        }
+        TaskFileSizes files = TaskFileSizes.measure(spec.taskTemplate(), spec.labels(), view);
+        Optional<Service> previous = view.serviceNamed(spec.name());
+        Collection<Service> services = view.servicesOfStack(stack);
+        if (sumIfGrowing(
+                        measureTemplates(spec, files, view),
+                        previous,
+                        services,
+                        service -> readTemplateBytes(service, view))
+                > STACK_BYTES_MAX) {
+            return Optional.of(describeTemplates(STACK_BYTES_MAX));
+        }
+        ToLongFunction<Service> storedCopies =
+                service -> measureCopies(service.spec(), view.footprints().filesOf(service.revision()), view);
+        return sumIfGrowing(measureCopies(spec, files, view), previous, services, storedCopies) > STACK_FILES_BYTES_MAX
+                ? Optional.of("more than %d MiB of secrets and configs for all tasks together"
+                        .formatted(STACK_FILES_BYTES_MAX >> 20))
                 : Optional.empty();
     }
 
-    /// The sum to which the services would grow; 0 if the change adds nothing, so that a service beyond a budget
-    /// can be scaled down.
-    private static double growth(ServiceSpec spec, Collection<Service> services, ToLongFunction<ServiceSpec> measure) {
-        long bytes = measure.applyAsLong(spec);
-        Predicate<ServiceSpec> isReplaced = stored -> stored.name().equals(spec.name());
-        if (bytes == 0
-                || bytes
-                        <= services.stream()
-                                .map(Service::spec)
-                                .filter(isReplaced)
-                                .mapToLong(measure)
-                                .sum()) {
-            return 0;
-        }
-        return (double) bytes
-                + services.stream()
-                        .map(Service::spec)
-                        .filter(isReplaced.negate())
-                        .mapToLong(measure)
-                        .asDoubleStream()
-                        .sum();
+    /// Returns whether a template that the leader expands for each task or mount could take long. A sample would
+    /// not tell, because a condition can hide the work.
+    private static boolean hasCostlyNameTemplate(ServiceSpec spec) {
+        return Stream.concat(
+                        spec.taskTemplate().containerSpec().map(ContainerSpec::hostname).stream(),
+                        spec.mounts().stream()
+                                .flatMap(mount -> mount.volumeLabels().entrySet().stream())
+                                .filter(label -> !label.getKey().startsWith(Setting.PREFIX))
+                                .map(Map.Entry::getValue))
+                .filter(text -> text.contains("{{"))
+                .anyMatch(text -> text.length() > NAME_TEMPLATE_CHARACTERS_MAX
+                        || REPETITION.matcher(text).find());
     }
 
-    /// An update may pause for ever, so tasks with larger files count until they are replaced.
-    private static long copiedBytes(ServiceSpec spec, View view) {
-        ToLongFunction<TaskSpec> size = task -> task.containerSpec()
-                .map(container -> TaskPayloads.storedBytes(container, view))
-                .orElse(0L);
-        long each = size.applyAsLong(spec.taskTemplate());
-        return tasks(spec, view) * each
-                + view.serviceNamed(spec.name()).stream()
-                        .flatMap(stored -> view.tasksOf(stored.id()).stream())
-                        .filter(Task::isLive)
-                        .mapToLong(task -> Math.max(
-                                0, size.applyAsLong(view.revisionOf(task).spec()) - each))
-                        .sum();
+    private static String describeTemplates(int bytesMax) {
+        return "templates that become more than %d MiB for all tasks together".formatted(bytesMax >> 20);
     }
 
-    /// Tasks of earlier revisions get the new labels too, as long as they run.
-    private static long bytes(ServiceSpec spec, View view) {
-        long bytes = tasks(spec, view)
-                * spec.taskTemplate()
-                        .containerSpec()
-                        .map(container -> ofFiles(container, spec, view))
-                        .orElse(0L);
+    /// Returns the sum to which the services would grow; 0 if the change adds nothing, so that a service beyond a
+    /// budget can be scaled down.
+    private static long sumIfGrowing(
+            long bytes, Optional<Service> previous, Collection<Service> services, ToLongFunction<Service> stored) {
+        long growth =
+                bytes == 0 ? 0 : bytes - previous.stream().mapToLong(stored).sum();
+        return growth <= 0 ? 0 : growth + services.stream().mapToLong(stored).sum();
+    }
+
+    /// Returns the bytes that nodes write for all tasks. An update may pause for ever, so tasks with larger files
+    /// count until they are replaced.
+    private static long measureCopies(ServiceSpec spec, TaskFileSizes files, View view) {
+        return spec.peakTasks(view.nodes().size()) * files.copiedBytes()
+                + sumOverTasks(
+                        spec,
+                        view,
+                        revision -> Math.max(
+                                0, view.footprints().filesOf(revision.id()).copiedBytes() - files.copiedBytes()));
+    }
+
+    /// Returns what the templates would become. Tasks of earlier revisions get the new labels too while they run.
+    private static long measureTemplates(ServiceSpec spec, TaskFileSizes files, View view) {
+        return Math.max(
+                Footprints.measureTemplates(spec, files, view.nodes().size()),
+                sumOverTasks(
+                        spec,
+                        view,
+                        revision -> view.footprints().filesOf(revision.id()).templateBytes() == 0
+                                ? 0
+                                : TaskFileSizes.measure(revision.spec(), spec.labels(), view)
+                                        .templateBytes()));
+    }
+
+    private static long readTemplateBytes(Service service, View view) {
+        return Math.max(
+                view.footprints().of(service).templateBytesOn(view.nodes().size()),
+                sumOverTasks(
+                        service.spec(),
+                        view,
+                        revision -> view.footprints().filesOf(revision.id()).templateBytes()));
+    }
+
+    /// Adds up a size over the live tasks of the stored service with this spec's name.
+    private static long sumOverTasks(ServiceSpec spec, View view, ToLongFunction<Revision> bytesOfTask) {
+        long sum = 0;
         for (Revision revision : view.serviceNamed(spec.name())
                 .map(stored -> view.revisionsOf(stored.id()))
                 .orElse(List.of())) {
-            long each = revision.spec()
-                    .containerSpec()
-                    .map(container -> ofFiles(container, spec, view))
-                    .orElse(0L);
-            if (each > 0) {
-                bytes = Math.max(
-                        bytes,
-                        each
-                                * view.tasksFrom(revision.id()).stream()
-                                        .filter(Task::isLive)
-                                        .count());
-            }
+            long bytes = bytesOfTask.applyAsLong(revision);
+            sum += bytes == 0
+                    ? 0
+                    : bytes
+                            * view.tasksFrom(revision.id()).stream()
+                                    .filter(Task::isLive)
+                                    .count();
         }
-        boolean hasSlots =
-                spec.mounts().stream().anyMatch(mount -> mount.source().contains("{{"));
-        return bytes
-                + (hasSlots ? tasks(spec, view) : 1)
-                        * spec.mounts().stream()
-                                .mapToLong(ExpansionBudget::ofMount)
-                                .sum();
-    }
-
-    private static long ofFiles(ContainerSpec container, ServiceSpec spec, View view) {
-        if (!TaskPayloads.hasTemplates(container, view)) {
-            return 0;
-        }
-        return TaskPayloads.filled(TaskTemplate.ofLongest(spec.labels()), container, FileTemplate.TASK_BYTES_MAX, view)
-                .map(files -> files.values().stream().mapToLong(String::length).sum())
-                .orElse(FileTemplate.TASK_BYTES_MAX + 1L);
-    }
-
-    /// A template with conditions may grow for one slot only, so its limit counts, not a sample.
-    private static long ofMount(ContainerSpec.Mount mount) {
-        return Stream.concat(Stream.of(mount.source()), mount.volumeLabels().values().stream())
-                .filter(text -> text.contains("{{"))
-                .mapToLong(text -> text.length() + VolumeUse.GROWTH_MAX)
-                .sum();
-    }
-
-    private static long tasks(ServiceSpec spec, View view) {
-        long most = switch (spec.withScaledCount(Long.MAX_VALUE).mode()) {
-            case ServiceSpec.Mode.Replicated mode -> mode.count();
-            case ServiceSpec.Mode.ReplicatedJob job ->
-                job.maxConcurrent().or(job::totalCompletions).orElse(1L);
-            case ServiceSpec.Mode.Global _, ServiceSpec.Mode.GlobalJob _ ->
-                view.nodes().size();
-        };
-        return Math.clamp(most, 0, Integer.MAX_VALUE);
+        return sum;
     }
 }

@@ -1,23 +1,21 @@
 package io.panal.core.expansion;
 
-import io.panal.core.agent.FileTemplate;
 import io.panal.core.model.ContainerSpec;
-import io.panal.core.model.Id;
+import io.panal.core.model.FileTemplate;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskTemplate;
+import io.panal.core.store.StoredFile;
 import io.panal.core.store.View;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// The content of a task's secrets and configs for its node, with templates filled in.
 public final class TaskPayloads {
     private TaskPayloads() {}
-
-    private record Payload(String id, String data, boolean isTemplate) {}
 
     /// @return base 64, by id
     /// @throws IllegalArgumentException if the templates exceed their budget: an earlier release has admitted
@@ -29,71 +27,39 @@ public final class TaskPayloads {
                 .isEmpty()) {
             return Map.of();
         }
-        Map<String, String> files = stored(container.get(), view);
-        if (hasTemplates(container.get(), view)) {
+        List<StoredFile> references = StoredFile.findAll(container.get(), view);
+        Map<String, String> files = StoredFile.contentsById(references);
+        if (references.stream().anyMatch(StoredFile::isTemplate)) {
             // An update may double the tasks for a moment.
             long share = 2L
                     * FileTemplate.SWARM_BYTES_MAX
                     / Math.max(1, view.countOf(task.serviceId()).live());
             long bytesMax = Math.min(share, FileTemplate.TASK_BYTES_MAX);
             template(task, view)
-                    .ifPresent(template -> files.putAll(filled(template, container.get(), bytesMax, view)
+                    .ifPresent(template -> files.putAll(expand(
+                                    new FileTemplate(template, container.get(), files), references, bytesMax)
                             .orElseThrow(() -> new IllegalArgumentException(
                                     "its templates become more than %d bytes for each task".formatted(bytesMax)))));
         }
         return files;
     }
 
-    static boolean hasTemplates(ContainerSpec container, View view) {
-        return all(container, view).anyMatch(Payload::isTemplate);
-    }
-
-    /// The size of a task's files in base 64, each as often as it has targets.
-    static long storedBytes(ContainerSpec container, View view) {
-        return all(container, view)
-                .mapToLong(payload -> payload.data().length())
-                .sum();
-    }
-
-    /// The templates alone; empty if together they exceed `bytesMax`.
-    static Optional<Map<String, String>> filled(TaskTemplate task, ContainerSpec container, long bytesMax, View view) {
-        var template = new FileTemplate(task, container, stored(container, view));
+    /// Expands the templates among the files; empty if together they exceed `bytesMax`.
+    private static Optional<Map<String, String>> expand(
+            FileTemplate template, List<StoredFile> references, long bytesMax) {
         Map<String, String> files = new TreeMap<>();
         long left = bytesMax;
-        for (Payload payload : all(container, view).filter(Payload::isTemplate).toList()) {
-            Optional<String> file = template.filled(payload.data(), left);
+        for (StoredFile reference :
+                references.stream().filter(StoredFile::isTemplate).toList()) {
+            Optional<String> file = template.filled(reference.data(), left);
             if (file.isEmpty()) {
                 return Optional.empty();
             }
             // A template that shrinks has cost its reading.
-            left -= Math.max(file.get().length(), payload.data().length());
-            files.put(payload.id(), file.get());
+            left -= Math.max(file.get().length(), reference.data().length());
+            files.put(reference.id(), file.get());
         }
         return Optional.of(files);
-    }
-
-    private static Map<String, String> stored(ContainerSpec container, View view) {
-        Map<String, String> files = new TreeMap<>();
-        all(container, view).forEach(payload -> files.put(payload.id(), payload.data()));
-        return files;
-    }
-
-    private static Stream<Payload> all(ContainerSpec spec, View view) {
-        Stream<Payload> secrets = spec.secrets().stream()
-                .filter(reference -> !reference.secretId().isEmpty())
-                .flatMap(reference -> view.secrets().find(new Id<>(reference.secretId())).stream())
-                .map(secret -> new Payload(
-                        secret.id().value(),
-                        secret.spec().data(),
-                        FileTemplate.isTemplate(secret.spec().templating())));
-        Stream<Payload> configs = spec.configs().stream()
-                .filter(reference -> !reference.configId().isEmpty())
-                .flatMap(reference -> view.configs().find(new Id<>(reference.configId())).stream())
-                .map(config -> new Payload(
-                        config.id().value(),
-                        config.spec().data(),
-                        FileTemplate.isTemplate(config.spec().templating())));
-        return Stream.concat(secrets, configs);
     }
 
     private static Optional<TaskTemplate> template(Task task, View view) {

@@ -50,7 +50,7 @@ final class LabelProblems {
         List<Service> services = new ArrayList<>();
         for (Mounts.User user : view.mounts().usersOf(volume)) {
             Service service = view.services().require(user.service());
-            for (VolumeUse use : VolumeClaims.usesOf(volume, user, view)) {
+            for (VolumeUse use : user.uses()) {
                 Optional<LabelError> unsaved = unsaved(use, user, view);
                 if (unsaved.isPresent()) {
                     return Optional.of(problem(service, unsaved.get(), seen));

@@ -33,9 +33,11 @@ import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Finds out which nodes' orders a committed batch may change.
 final class Changed {
@@ -78,7 +80,7 @@ final class Changed {
         if (collector.everyRoute) {
             after.servicesClaimingRoutes().forEach(service -> collector.routesOf(service, after));
         }
-        return new Dispatcher.Concern(collector.nodes, collector.networks, collector.everyNode);
+        return new Dispatcher.Concern(collector.nodes, collector.networks, collector.volumes, collector.everyNode);
     }
 
     private static boolean changesHostChecks(Service service, View before, View after) {
@@ -99,6 +101,7 @@ final class Changed {
         private final Map<Id<Node>, List<Id<Task>>> nodes = new LinkedHashMap<>();
         private final Map<Id<Network>, Touched> networks = new LinkedHashMap<>();
 
+        private final Map<Id<Node>, Set<Id<Volume>>> volumes = new LinkedHashMap<>();
         private boolean everyNode;
         private boolean everyRoute;
 
@@ -121,7 +124,12 @@ final class Changed {
                     mark(guest.node());
                     in(guest.network()).guests().add(guest.id());
                 }
-                case Volume volume -> volume.nodes().forEach(this::mark);
+                case Volume volume ->
+                    volume.nodes().forEach(node -> {
+                        mark(node);
+                        volumes.computeIfAbsent(node, _ -> new LinkedHashSet<>())
+                                .add(volume.id());
+                    });
                 case Service service -> {
                     view.mounts()
                             .namesOf(service.id())
@@ -206,6 +214,9 @@ final class Changed {
         /// All nodes must learn when a node's addresses change or it stops being a manager.
         void compare(Stored<?> previous, Stored<?> next, View view) {
             if (previous instanceof Node one && next instanceof Node other) {
+                if (!one.status().addr().equals(other.status().addr()) || one.transferPort() != other.transferPort()) {
+                    view.volumesOn(one.id()).forEach(volume -> add(volume, view));
+                }
                 // Some rules wait for the last node's upgrade.
                 everyRoute |= !one.release().equals(other.release());
                 everyNode |= !one.managerAddress().equals(other.managerAddress())

@@ -5,6 +5,7 @@ import io.panal.core.decision.DecisionEntry;
 import io.panal.core.manager.ManagerEvent.Asked;
 import io.panal.core.manager.ManagerEvent.Committed;
 import io.panal.core.manager.ManagerEvent.Led;
+import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Control;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
@@ -15,6 +16,7 @@ import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.orchestrator.Verdicts;
 import io.panal.core.manager.scaler.Scaler;
 import io.panal.core.manager.turn.Agenda;
+import io.panal.core.manager.turn.CpuClock;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
 import io.panal.core.manager.turn.Names;
@@ -32,9 +34,7 @@ import io.panal.core.traffic.ErrorGate;
 import io.panal.core.traffic.RouteTraffic;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +63,8 @@ final class Leadership {
     private final Dispatcher dispatcher;
     private final Quarantine quarantine;
     private Map<Id<Service>, String> quarantined = Map.of();
-    private final Deque<Asked> requests = new ArrayDeque<>();
+    private final RequestQueue requests = new RequestQueue();
+    private final CpuClock cpuClock;
     private final Id<Node> self;
     private final MemberReconciler members;
     private View view;
@@ -78,6 +79,11 @@ final class Leadership {
     private final DecisionRecorder recorder = new DecisionRecorder();
     private Instant overdue = Instant.EPOCH;
     private boolean postponed;
+    /// Whether the effects of the present event have a response to an administrator or a node.
+    private boolean hasUnsentResponse;
+    /// Whether the present event's turn has taken so long that the orders wait for the next event.
+    private boolean hasRunLong;
+
     private int batchChanges;
     private long batches;
 
@@ -86,9 +92,10 @@ final class Leadership {
     /// @param batches how many batches this node has proposed so far, so that no number is used twice
     record Inherited(long batches, MemberReconciler members, Liveness liveness) {}
 
-    Leadership(Led led, Limits limits, Instant now, Inherited inherited) {
+    Leadership(Led led, Limits limits, CpuClock cpuClock, Instant now, Inherited inherited) {
         this.term = led.term();
         this.limits = limits;
+        this.cpuClock = cpuClock;
         this.sweep = new Sweep(limits);
         this.batchChanges = limits.batchChanges();
         this.names = new Names(led.chance().names());
@@ -149,14 +156,15 @@ final class Leadership {
         return batches;
     }
 
-    void asked(Asked asked, List<ManagerEffect> effects) {
-        if (requests.size() >= limits.waitingRequests()) {
+    void asked(Asked asked, Instant now, List<ManagerEffect> effects) {
+        int ahead = requests.countAhead(asked);
+        if (ahead >= limits.waitingRequests()) {
             effects.add(new ManagerEffect.Reply(
                     asked.request(),
-                    new Response.Unavailable("%d requests are already waiting: try again".formatted(requests.size()))));
+                    new Response.Unavailable("%d requests are already waiting: try again".formatted(ahead))));
             return;
         }
-        requests.add(asked);
+        requests.add(asked, time(now));
     }
 
     /// Returns nothing for a batch of an earlier term.
@@ -199,6 +207,8 @@ final class Leadership {
         view = event.view();
         recorder.onCommitted(effects);
         reply(done.get().responses(), effects);
+        hasUnsentResponse = done.get().responses().stream()
+                .anyMatch(waiting -> !(waiting.asked().command() instanceof Command.OfUser));
     }
 
     private void follow(Batch changes, View next) {
@@ -262,7 +272,7 @@ final class Leadership {
             return;
         }
         finished(batch).ifPresent(refused -> {
-            refused.responses().reversed().forEach(waiting -> requests.addFirst(waiting.asked()));
+            refused.responses().reversed().forEach(waiting -> requests.putBack(waiting.asked(), time(now)));
             dispatcher.takeAgain();
             overdue = Instant.EPOCH;
             batchChanges = refused.responses().isEmpty() ? batchChanges / 2 : 1;
@@ -285,7 +295,7 @@ final class Leadership {
     void end(Response parting, List<ManagerEffect> effects) {
         underway.ifPresent(batch ->
                 batch.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.request(), parting))));
-        requests.forEach(asked -> effects.add(new ManagerEffect.Reply(asked.request(), parting)));
+        requests.stream().forEach(asked -> effects.add(new ManagerEffect.Reply(asked.request(), parting)));
     }
 
     /// Runs a turn if there is something to do and no batch is waiting for its commit. Then sends the nodes their
@@ -310,7 +320,10 @@ final class Leadership {
             }
             sweep.advance(view, now, agenda);
             agenda.advanceTo(now);
-            if (!requests.isEmpty()
+            requests.takeExpired(now)
+                    .forEach(expired -> effects.add(new ManagerEffect.Reply(expired.request(), Responses.THROTTLED)));
+            if (!requests.wakeAt().isAfter(now)
+                    || !agenda.deployerWorkAt().isAfter(now)
                     || !dispatcher.isIdle()
                     || !agenda.isIdle()
                     || members.hasNews()
@@ -327,7 +340,11 @@ final class Leadership {
                 turn(now, effects);
             }
         }
-        effects.addAll(dispatcher.orders(view, now));
+        hasUnsentResponse = false;
+        if (!hasRunLong) {
+            effects.addAll(dispatcher.orders(view, now, cpuClock));
+        }
+        hasRunLong = false;
         quarantine.takeFaults().forEach(fault -> effects.add(new ManagerEffect.Survived(fault)));
         if (!quarantined.equals(quarantine.reasons())) {
             quarantined = quarantine.reasons();
@@ -343,6 +360,10 @@ final class Leadership {
                 limits.batching(batchChanges),
                 quarantine,
                 errorGate);
+        turn.useCpuClock(cpuClock);
+        if (hasUnsentResponse) {
+            turn.markAwaited();
+        }
         List<Waiting> responses = new ArrayList<>();
         List<DecisionEntry> decisions;
         try {
@@ -358,6 +379,7 @@ final class Leadership {
             return;
         }
         postponed = turn.isPostponed();
+        hasRunLong = turn.hasRunLong();
         if (turn.draft().isEmpty()
                 && decisions.isEmpty()
                 && !dispatcher.leases().needsCommit()) {
@@ -370,8 +392,7 @@ final class Leadership {
 
     /// @param responses receives the requests that wait for the commit
     private void admit(Turn turn, List<Waiting> responses, List<ManagerEffect> effects) {
-        while (!requests.isEmpty() && !turn.isFull()) {
-            Asked asked = requests.remove();
+        requests.admit(turn, asked -> {
             turn.worksFor(new Turn.Suspect.OfRequest(asked.request()));
             Response response = Control.apply(asked.command(), turn, members.voters(), dispatcher.unclaimed());
             // The indexes must take the change here, or every manager would fail on it after the commit.
@@ -381,7 +402,7 @@ final class Leadership {
             } else {
                 effects.add(new ManagerEffect.Reply(asked.request(), response));
             }
-        }
+        });
         turn.worksForAll();
     }
 
@@ -395,7 +416,7 @@ final class Leadership {
         } else if (turn.suspect().isEmpty() && !dispatcher.blameTaken(failure)) {
             return false;
         }
-        responses.reversed().forEach(waiting -> requests.addFirst(waiting.asked()));
+        responses.reversed().forEach(waiting -> requests.putBack(waiting.asked(), turn.now()));
         dispatcher.takeAgain();
         turn.suspect().ifPresent(suspect -> {
             switch (suspect) {
@@ -431,6 +452,8 @@ final class Leadership {
         } else if (underway.isEmpty()) {
             (agenda.isIdle() && !postponed ? agenda.wakeAt() : Optional.of(Instant.EPOCH)).ifPresent(times::add);
             times.add(sweep.wakeAt());
+            times.add(requests.wakeAt());
+            times.add(agenda.deployerWorkAt());
             times.add(volumes.wakeAt());
             verdicts.wakeAt(view).ifPresent(times::add);
             scaler.wakeAt(view).ifPresent(times::add);

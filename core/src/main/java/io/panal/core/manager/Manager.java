@@ -19,6 +19,7 @@ import io.panal.core.manager.ManagerEvent.Woken;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
 import io.panal.core.manager.dispatcher.Liveness;
+import io.panal.core.manager.turn.CpuClock;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -38,6 +39,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     private Optional<Leadership> leadership = Optional.empty();
     private final MemberReconciler members = new MemberReconciler();
     private long batches;
+    private CpuClock cpuClock = CpuClock.STOPPED;
 
     public Manager() {
         this(Limits.DEFAULT);
@@ -50,6 +52,12 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     public Manager(Limits limits, Liveness liveness) {
         this.liveness = liveness;
         this.limits = limits;
+    }
+
+    /// Makes the terms from now on limit the CPU time of deployers' work, and returns this manager.
+    public Manager useCpuClock(CpuClock clock) {
+        cpuClock = clock;
+        return this;
     }
 
     @Override
@@ -71,8 +79,8 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         switch (event) {
             case Led led -> {
                 stepDown(Responses.NO_LEADER, effects);
-                leadership = Optional.of(
-                        new Leadership(led, limits, now, new Leadership.Inherited(batches, members, liveness)));
+                leadership = Optional.of(new Leadership(
+                        led, limits, cpuClock, now, new Leadership.Inherited(batches, members, liveness)));
             }
             case Deposed _ -> stepDown(Responses.NO_LEADER, effects);
             case Abandoned(long batch, String _) ->
@@ -82,7 +90,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
                 members.hear(news, leadership.map(term -> term.time(now)).orElse(now));
             case ManagerEvent.MembershipReported reported ->
                 leadership.ifPresent(term -> term.dispatcher().reported(reported));
-            case Asked asked -> ask(asked, effects);
+            case Asked asked -> ask(asked, now, effects);
             case Committed committed -> leadership.ifPresent(term -> term.committed(committed, effects));
             case SessionOpened opened ->
                 leadership.ifPresent(term -> term.dispatcher().opened(opened, term.time(now)));
@@ -123,9 +131,9 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         leadership = Optional.empty();
     }
 
-    private void ask(Asked asked, List<ManagerEffect> effects) {
+    private void ask(Asked asked, Instant now, List<ManagerEffect> effects) {
         leadership.ifPresentOrElse(
-                term -> term.asked(asked, effects),
+                term -> term.asked(asked, now, effects),
                 () -> effects.add(new ManagerEffect.Reply(asked.request(), Responses.NO_LEADER)));
     }
 

@@ -1,5 +1,6 @@
 package io.panal.core.manager;
 
+import io.panal.core.access.Stacks;
 import io.panal.core.manager.allocator.Allocator;
 import io.panal.core.manager.allocator.SlotAddresses;
 import io.panal.core.manager.control.ClusterControl;
@@ -41,18 +42,23 @@ import io.panal.core.store.Change;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Runs the steps of a turn in their order. Each step sees the changes of the earlier ones.
 final class TurnSteps {
+    private static final Duration EVACUATION_POLL = Duration.ofMillis(200);
+
     private TurnSteps() {}
 
     /// What a leader keeps from one turn to the next.
@@ -81,21 +87,12 @@ final class TurnSteps {
         volumes.reconcile(turn, dispatcher.unclaimed());
         turn.worksForAll();
         turn.draft().changes().forEach(change -> wake(change, turn.draft().base(), turn.view(), agenda));
+        wakeUsersOfVolumes(turn, agenda);
         wakeMembers(turn, agenda);
         Allocator allocator = new Allocator(turn);
         allocator.networks();
         NetworkKeys.reconcile(turn, secrets);
-        List<Id<Service>> asked = new ArrayList<>();
-        while (!turn.isFull()) {
-            Optional<Agenda.Look> look = agenda.next();
-            if (look.isEmpty()) {
-                break;
-            }
-            if (turn.attends(look.get().service())) {
-                asked.add(look.get().service());
-                Services.reconcile(look.get(), turn, agenda, memory.rollouts());
-            }
-        }
+        List<Id<Service>> asked = examineServices(turn, memory);
         for (Id<Service> service : asked) {
             turn.worksFor(new Turn.Suspect.OfService(service));
             Plan plan = allocator.service(service);
@@ -111,15 +108,16 @@ final class TurnSteps {
         turn.worksForAll();
         allocator.nodes();
         allocator.departed();
-        NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.of(turn, agenda::askAgain));
-        held.addAll(Dependencies.hold(turn));
-        held.addAll(HostCheckHolds.of(turn, agenda::askAgain));
-        List<Task> fenced = FencedSlots.hold(turn, held);
+        deferPlacements(turn, agenda, asked);
         // The rest needs none of the scheduler's changes, so the draft's view need not store them.
         View allocated = turn.view();
-        Scheduler.reconcile(turn, held, dispatcher.unclaimed());
-        turn.worksForAll();
-        FencedSlots.fenceAssigned(fenced, turn);
+        placeTasks(turn, memory);
+        agenda.placements().run(turn, service -> {
+            turn.runForTasksOf(service, () -> placeTasks(turn, memory));
+            if (turn.isPostponed()) {
+                agenda.askAgain(service, turn.now());
+            }
+        });
         SlotAddresses.reserveForAssignedTasks(turn, allocated);
         if (turn.isPostponed()) {
             retried.forEach(revision ->
@@ -134,6 +132,74 @@ final class TurnSteps {
             }
         }
         return dispatcher.overdueAt(allocated);
+    }
+
+    /// Examines the services that are awake; those of deployers only for one slice, unless this turn has changed them.
+    ///
+    /// @return the examined services
+    private static List<Id<Service>> examineServices(Turn turn, Memory memory) {
+        Agenda agenda = memory.agenda();
+        List<Id<Service>> examined = new ArrayList<>();
+        Consumer<Agenda.Look> examination = look -> {
+            if (turn.attends(look.service())) {
+                examined.add(look.service());
+                Services.reconcile(look, turn, agenda, memory.rollouts());
+            }
+        };
+        while (!turn.isFull() && !agenda.isIdle()) {
+            Agenda.Look look = agenda.next().orElseThrow();
+            Optional<Service> deferred = findConfined(look.service(), turn.view())
+                    .filter(service -> turn.hasSpentSlice() || !turn.draft().changes(service));
+            if (deferred.isPresent()) {
+                agenda.note(look);
+                agenda.examinations().add(Stacks.of(deferred.get().spec().labels()), look.service());
+            } else {
+                examination.accept(look);
+            }
+        }
+        agenda.examinations().run(turn, service -> {
+            if (memory.volumes().awaitsEvacuation(service, turn.view())) {
+                agenda.askAgain(service, turn.now().plus(EVACUATION_POLL));
+            } else {
+                examination.accept(agenda.take(service));
+            }
+        });
+        return examined;
+    }
+
+    private static Optional<Service> findConfined(Id<Service> id, View view) {
+        return view.services().find(id).filter(Service::isConfined);
+    }
+
+    /// Takes the waiting tasks of deployers out of the turn's common placement, and queues their services.
+    private static void deferPlacements(Turn turn, Agenda agenda, List<Id<Service>> examined) {
+        // A turn that only continues the queue must not refill it, or tasks that wait for long would never let it end.
+        boolean mayHaveNews = !turn.draft().isEmpty()
+                || !examined.isEmpty()
+                || agenda.placements().isEmpty();
+        View view = turn.view();
+        Set<Id<Service>> deferred = new LinkedHashSet<>();
+        turn.waiting().stream()
+                .map(Task::serviceId)
+                .distinct()
+                .forEach(id -> findConfined(id, view).ifPresent(service -> {
+                    deferred.add(id);
+                    if (mayHaveNews) {
+                        agenda.placements().add(Stacks.of(service.spec().labels()), id);
+                    }
+                }));
+        turn.deferTasksOf(deferred);
+    }
+
+    /// Assigns the turn's waiting tasks to nodes, except those that something holds back.
+    private static void placeTasks(Turn turn, Memory memory) {
+        NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.of(turn, memory.agenda()::askAgain));
+        held.addAll(Dependencies.hold(turn));
+        held.addAll(HostCheckHolds.of(turn, memory.agenda()::askAgain));
+        List<Task> fenced = FencedSlots.hold(turn, held);
+        Scheduler.reconcile(turn, held, memory.dispatcher().unclaimed());
+        turn.worksForAll();
+        FencedSlots.fenceAssigned(fenced, turn);
     }
 
     /// A node that takes tasks again lets members move apart.
@@ -182,20 +248,38 @@ final class TurnSteps {
         }
     }
 
-    /// Wakes the services that a change of an object affects.
-    private static void wake(Change change, View before, View after, Agenda agenda) {
-        switch (change) {
-            case Change.Put(Volume volume) -> {
-                Optional<Volume> previous = before.volumes().find(volume.id());
+    /// Wakes the tasks and services of the volumes that this turn has changed, in one pass over each node's tasks.
+    private static void wakeUsersOfVolumes(Turn turn, Agenda agenda) {
+        List<Volume> changed = new ArrayList<>();
+        for (Change change : turn.draft().changes()) {
+            if (change instanceof Change.Put(Volume volume)) {
+                Optional<Volume> previous = turn.draft().base().volumes().find(volume.id());
                 // Most changes are of its size or of a copy's progress.
                 if (previous.filter(old -> old.owner().equals(volume.owner())
                                 && phase(old).equals(phase(volume))
                                 && old.mayPause() == volume.mayPause())
                         .isEmpty()) {
-                    previous.ifPresent(old -> wake(old, after, agenda));
-                    wake(volume, after, agenda);
+                    previous.ifPresent(changed::add);
+                    changed.add(volume);
                 }
             }
+        }
+        wakeUsers(changed, turn.view(), agenda);
+    }
+
+    private static void wakeUsers(List<Volume> volumes, View view, Agenda agenda) {
+        VolumeClaims.mounting(volumes, view).forEach(agenda::wake);
+        volumes.stream()
+                .flatMap(volume -> view.mounts().usersOf(volume.name()).stream())
+                .map(Mounts.User::service)
+                .distinct()
+                .forEach(agenda::wake);
+    }
+
+    /// Wakes the services that a change of an object affects.
+    private static void wake(Change change, View before, View after, Agenda agenda) {
+        switch (change) {
+            case Change.Put(Volume _) -> {}
             case Change.Put(Stored<?> object) -> wake(object, after, agenda);
             case Change.Delete(String kind, String id) ->
                 before.find(kind, id).ifPresent(previous -> wake(previous, before, agenda));
@@ -212,6 +296,7 @@ final class TurnSteps {
                 view.mounts()
                         .namesOf(service.id())
                         .flatMap(name -> sharers(name, view))
+                        .distinct()
                         .forEach(agenda::wake);
             }
             case Task task -> agenda.wake(task);
@@ -228,10 +313,7 @@ final class TurnSteps {
             }
             // The limit of the task history may have changed.
             case Cluster _ -> view.services().all().forEach(service -> agenda.wake(service.id()));
-            case Volume volume -> {
-                VolumeClaims.mounting(volume, view).forEach(agenda::wake);
-                view.servicesMounting(volume.name()).forEach(service -> agenda.wake(service.id()));
-            }
+            case Volume volume -> wakeUsers(List.of(volume), view, agenda);
             case Secret _, Config _, Guest _, Certificate _, Issuer _, User _, UserAuthority _ -> {}
         }
     }

@@ -88,6 +88,9 @@ public final class LabelErrors {
     ///
     /// @return the first error that none of them has alone
     public static Optional<LabelError> conflict(List<VolumeUse> uses) {
+        if (uses.stream().allMatch(use -> use.labels().equals(uses.getFirst().labels()))) {
+            return Optional.empty();
+        }
         Map<String, String> merged = new TreeMap<>();
         List<LabelError> alone = new ArrayList<>();
         for (VolumeUse use : uses) {

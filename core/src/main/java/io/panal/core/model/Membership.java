@@ -53,6 +53,7 @@ public record Membership(
     /// @param pullsEarly whether it pulls the images of an update beside the old tasks; release 0.2.0 does not
     /// @param addresses empty from release 0.2.0
     /// @param hostChecks empty before release 0.3.1. Older managers may drop it, because each session repeats it
+    /// @param heapBytes the limit of its daemon's heap; 0 before release 0.3.1, and older managers may drop it too
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Report(
             String host,
@@ -63,7 +64,8 @@ public record Membership(
             List<Condition> conditions,
             boolean pullsEarly,
             Optional<AddressReport> addresses,
-            Optional<HostCheckResults> hostChecks) {
+            Optional<HostCheckResults> hostChecks,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long heapBytes) {
 
         public Report(
                 String host,
@@ -81,7 +83,8 @@ public record Membership(
                     conditions,
                     true,
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    0);
         }
 
         public Report(
@@ -95,7 +98,16 @@ public record Membership(
 
         public Report withConditions(List<Condition> next) {
             return new Report(
-                    host, certificateEnd, log, managerAddress, problem, next, pullsEarly, addresses, hostChecks);
+                    host,
+                    certificateEnd,
+                    log,
+                    managerAddress,
+                    problem,
+                    next,
+                    pullsEarly,
+                    addresses,
+                    hostChecks,
+                    heapBytes);
         }
 
         public Report withAddresses(AddressReport next) {
@@ -108,7 +120,8 @@ public record Membership(
                     conditions,
                     pullsEarly,
                     Optional.of(next),
-                    hostChecks);
+                    hostChecks,
+                    heapBytes);
         }
 
         public Report withHostChecks(HostCheckResults next) {
@@ -121,7 +134,22 @@ public record Membership(
                     conditions,
                     pullsEarly,
                     addresses,
-                    Optional.of(next));
+                    Optional.of(next),
+                    heapBytes);
+        }
+
+        public Report withHeapBytes(long next) {
+            return new Report(
+                    host,
+                    certificateEnd,
+                    log,
+                    managerAddress,
+                    problem,
+                    conditions,
+                    pullsEarly,
+                    addresses,
+                    hostChecks,
+                    next);
         }
 
         public Report {

@@ -471,4 +471,13 @@ public record Node(
     public String release() {
         return description().map(said -> said.engine().engineVersion()).orElse(Release.CURRENT);
     }
+
+    /// Returns the limit of the daemon's heap; the launcher's largest default if the node has not reported it.
+    public long heapBytes() {
+        return membership()
+                .report()
+                .map(Membership.Report::heapBytes)
+                .filter(bytes -> bytes > 0)
+                .orElse(1L << 30);
+    }
 }

@@ -46,20 +46,11 @@ public record Revision(
     }
 
     public static Revision carrying(Id<Revision> id, String stack, StackRecord.Sized entry) {
-        var empty = new TaskSpec(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                List.of(),
-                Optional.empty(),
-                0,
-                "");
         return new Revision(
                 id,
                 Meta.UNSTAMPED,
                 ownerOf(stack),
-                empty,
+                TaskSpec.EMPTY,
                 List.of(),
                 Optional.empty(),
                 "",
@@ -76,6 +67,11 @@ public record Revision(
     /// Also true if a manager of Panal 0.2.0 has dropped the entry.
     public boolean isOfStack() {
         return serviceId.value().startsWith(OF_STACK);
+    }
+
+    /// Returns the name of the stack whose history this revision carries; see [#isOfStack].
+    public String historyStack() {
+        return serviceId.value().substring(OF_STACK.length());
     }
 
     public Optional<StackRelease> release() {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.panal.core.codec.HeapSize;
 import io.panal.core.setting.LabelPlace;
 import java.time.Duration;
 import java.util.List;
@@ -81,6 +82,25 @@ public record ServiceSpec(
         return scalePolicy()
                 .map(policy -> withReplicas(Math.clamp(count, policy.min(), policy.max())))
                 .orElse(this);
+    }
+
+    /// Returns the most tasks that may run at once in a swarm of so many nodes, without those of an update.
+    public int peakTasks(int nodes) {
+        long peak = switch (withScaledCount(Long.MAX_VALUE).mode()) {
+            case Mode.Replicated replicated -> replicated.count();
+            case Mode.ReplicatedJob job ->
+                job.maxConcurrent()
+                        .filter(count -> count > 0)
+                        .or(job::totalCompletions)
+                        .orElse(1L);
+            case Mode.Global _, Mode.GlobalJob _ -> nodes;
+        };
+        return Math.clamp(peak, 0, Integer.MAX_VALUE);
+    }
+
+    /// Measures the spec together with what the parser of its labels has made of them.
+    public HeapSize measure() {
+        return HeapSize.of(this, extensions(), routeClaim());
     }
 
     ServiceSpec withReplicas(long count) {

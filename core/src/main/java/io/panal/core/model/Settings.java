@@ -26,6 +26,8 @@ public final class Settings {
     /// The rows of [Label], in its order.
     public static final List<Setting<?>> ALL = rows();
 
+    private static final Map<String, Setting<?>> BY_KEY = indexRows();
+
     /// The labels of a service that name secrets.
     public static final List<Setting<String>> SERVICE_SECRETS = List.of(Label.HTTPS_CERTIFICATE, Label.HTTPS_USERS);
 
@@ -68,12 +70,20 @@ public final class Settings {
         return Labels.of(labels, place).settings();
     }
 
+    /// Returns an equal, immutable map that [#of] parses only once.
+    public static Map<String, String> withCachedSettings(Map<String, String> labels, LabelPlace place) {
+        return Labels.of(labels, place);
+    }
+
     public static Settings ofService(Map<String, String> labels) {
         return of(labels, LabelPlace.SERVICE);
     }
 
     /// Whether a key is meant for Panal. With a prefix such as `io.panel.`, only the rest of the key can tell.
     public static boolean isReserved(String key) {
+        if (key.startsWith(Setting.PREFIX)) {
+            return true;
+        }
         Matcher parts = NEAR_PREFIX.matcher(key);
         return parts.lookingAt()
                 && (parts.group("exact") != null
@@ -83,7 +93,10 @@ public final class Settings {
 
     /// The row of a key; empty if it has none.
     public static Optional<Setting<?>> definition(String key) {
-        return ALL.stream().filter(setting -> setting.matches(key)).findFirst();
+        Setting<?> exact = BY_KEY.get(key);
+        return exact != null
+                ? Optional.of(exact)
+                : ALL.stream().filter(setting -> setting.matches(key)).findFirst();
     }
 
     /// Empty if the label is missing or cannot be read.
@@ -194,5 +207,11 @@ public final class Settings {
             }
         }
         return List.copyOf(rows);
+    }
+
+    private static Map<String, Setting<?>> indexRows() {
+        Map<String, Setting<?>> byKey = new LinkedHashMap<>();
+        ALL.forEach(setting -> byKey.put(setting.key(), setting));
+        return byKey;
     }
 }

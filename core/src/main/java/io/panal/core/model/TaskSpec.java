@@ -18,6 +18,10 @@ public record TaskSpec(
         Optional<LogDriver> logDriver,
         @Unsigned @JsonInclude(Include.ALWAYS) long forceUpdate,
         String runtime) {
+    /// A placeholder for records that need no spec.
+    public static final TaskSpec EMPTY = new TaskSpec(
+            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Optional.empty(), 0, "");
+
     public TaskSpec {
         networks = List.copyOf(networks);
     }

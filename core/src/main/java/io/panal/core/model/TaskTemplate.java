@@ -6,6 +6,7 @@ import io.panal.core.template.Row;
 import io.panal.core.template.TemplateFailure;
 import io.panal.core.template.TemplateFunction;
 import io.panal.core.template.WorkBudget;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +51,7 @@ public final class TaskTemplate {
     /// RFC 1035, 2.3.4.
     private static final int HOSTNAME_CHARACTERS_MAX = 253;
 
+    private static final String LABEL = ".Service.Labels.";
     private static final String INDEX = "index .Service.Labels ";
 
     private final Map<String, String> values = new TreeMap<>();
@@ -96,7 +98,6 @@ public final class TaskTemplate {
     private TaskTemplate(Map<String, String> labels, int work) {
         budget = new WorkBudget(work);
         this.labels = labels;
-        labels.forEach((name, value) -> values.put(".Service.Labels." + name, value));
     }
 
     /// For checks before there are tasks: knows the names of all placeholders, but not their values.
@@ -197,13 +198,15 @@ public final class TaskTemplate {
     /// @return empty if a placeholder is unknown to both, or not closed, or if the result exceeds `charactersMax`
     public Optional<String> expand(String text, long charactersMax, Function<String, Optional<String>> more) {
         StringBuilder expanded = new StringBuilder(text.length());
+        Map<String, Optional<String>> resolved = new LinkedHashMap<>();
+        Function<String, Optional<String>> resolve =
+                placeholder -> value(placeholder).or(() -> more.apply(placeholder));
         int at = 0;
         for (int open = text.indexOf("{{"); open >= 0; open = text.indexOf("{{", at)) {
             int close = text.indexOf("}}", open);
             String placeholder =
                     text.substring(open + 2, Math.max(open + 2, close)).strip();
-            Optional<String> value =
-                    close < 0 ? Optional.empty() : value(placeholder).or(() -> more.apply(placeholder));
+            Optional<String> value = close < 0 ? Optional.empty() : resolved.computeIfAbsent(placeholder, resolve);
             if (value.isEmpty() || (long) expanded.length() + value.get().length() > charactersMax) {
                 return Optional.empty();
             }
@@ -213,7 +216,11 @@ public final class TaskTemplate {
         return Optional.of(expanded.append(text, at, text.length()).toString());
     }
 
-    private Optional<String> value(String placeholder) {
+    /// Returns the value of a plain placeholder, such as `.Task.Slot`; empty if the placeholder is unknown.
+    Optional<String> value(String placeholder) {
+        if (placeholder.startsWith(LABEL)) {
+            return Optional.ofNullable(labels.get(placeholder.substring(LABEL.length())));
+        }
         if (placeholder.startsWith(INDEX)) {
             String name = placeholder.substring(INDEX.length()).strip();
             return Optional.of(labels.getOrDefault(name.substring(1, Math.max(1, name.length() - 1)), ""));

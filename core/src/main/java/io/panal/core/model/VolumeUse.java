@@ -112,7 +112,7 @@ public record VolumeUse(
     /// The host's directory that the options of the local driver bind, as with `o: bind`.
     public static Optional<String> boundPath(Map<String, String> options) {
         String device = options.getOrDefault("device", "");
-        boolean isBind = options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?");
+        boolean isBind = !device.isEmpty() && options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?");
         return isBind && device.matches("/[^\\x00]*") ? Optional.of(device) : Optional.empty();
     }
 

@@ -57,7 +57,9 @@ public record Setting<T>(
     }
 
     public boolean matches(String label) {
-        return key.endsWith(ANY_NAME) ? label.startsWith(keyFor("")) : label.equals(key);
+        return key.endsWith(ANY_NAME)
+                ? label.regionMatches(0, key, 0, key.length() - ANY_NAME.length())
+                : label.equals(key);
     }
 
     /// Whether an empty value counts as no label, as when a variable switches a backup off. An empty guard of a

@@ -80,6 +80,13 @@ public final class Draft {
         sorted = Optional.empty();
     }
 
+    /// Takes over the changes of a draft that began with this one's present view, without applying them again.
+    public void adopt(Draft trial) {
+        trial.changes().forEach(this::add);
+        pending.clear();
+        view = trial.view();
+    }
+
     public boolean changes(Stored<?> object) {
         return changes.containsKey(new Key(Kind.of(object).name(), object.id().value()));
     }

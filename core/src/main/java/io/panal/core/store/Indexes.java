@@ -16,12 +16,14 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.ServiceSpec.Mode;
+import io.panal.core.model.Settings;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.model.User;
 import io.panal.core.model.Volume;
+import io.panal.core.setting.Setting;
 import io.panal.core.store.Table.Index;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,9 @@ final class Indexes {
     static final String BY_LINK = "link";
     /// The names of the services whose updates restart a service.
     static final String BY_FOLLOWED = "followed";
+    /// The names of the secrets that a label of a service or volume may mean, also after a rollback.
+    static final String BY_SECRET_NAME = "secret name";
+
     static final String BY_FAILURE = "failure";
     /// The revisions of tasks that have found no address, and of those that have found no node.
     static final String BY_UNADDRESSED = "unaddressed";
@@ -82,6 +87,7 @@ final class Indexes {
         tables.put(
                 Kind.NETWORK.name(),
                 Table.<Network>empty(List.of(
+                        new Index<>(BY_STACK, network -> stack(network.spec().labels())),
                         new Index<>(
                                 BY_NAME,
                                 network -> network.departing()
@@ -98,12 +104,9 @@ final class Indexes {
                         new Index<>(BY_NAME, service -> List.of(service.spec().name())),
                         new Index<>(BY_NETWORK, Indexes::networks),
                         new Index<>(BY_PORT, Indexes::ports),
-                        new Index<>(
-                                BY_STACK,
-                                service -> Stream.ofNullable(
-                                                service.spec().labels().get(Deployment.STACK))
-                                        .toList()),
+                        new Index<>(BY_STACK, service -> stack(service.spec().labels())),
                         new Index<>(BY_FILE, Indexes::files),
+                        new Index<>(BY_SECRET_NAME, Indexes::secretNames),
                         new Index<>(BY_FOLLOWED, Indexes::followed),
                         new Index<>(BY_HOST, Indexes::hosts),
                         new Index<>(BY_LINK, Indexes::links),
@@ -133,6 +136,7 @@ final class Indexes {
         tables.put(
                 Kind.SECRET.name(),
                 Table.<Secret>empty(List.of(
+                        new Index<>(BY_STACK, secret -> stack(secret.spec().labels())),
                         new Index<>(BY_NAME, secret -> List.of(secret.spec().name())),
                         new Index<>(
                                 BY_STANDING,
@@ -142,6 +146,7 @@ final class Indexes {
         tables.put(
                 Kind.CONFIG.name(),
                 Table.<Config>empty(List.of(
+                        new Index<>(BY_STACK, config -> stack(config.spec().labels())),
                         new Index<>(BY_NAME, config -> List.of(config.spec().name())))));
         tables.put(
                 Kind.GUEST.name(),
@@ -160,6 +165,11 @@ final class Indexes {
         tables.put(
                 Kind.VOLUME.name(),
                 Table.<Volume>empty(List.of(
+                        new Index<>(
+                                BY_SECRET_NAME,
+                                volume -> secretNames(Label.BACKUP_TO, volume.labels())
+                                        .toList()),
+                        new Index<>(BY_STACK, volume -> stack(volume.labels())),
                         new Index<>(BY_NAME, volume -> List.of(volume.name())),
                         new Index<>(
                                 BY_NODE,
@@ -171,11 +181,21 @@ final class Indexes {
         tables.put(
                 Kind.USER.name(),
                 Table.<User>empty(List.of(
+                        new Index<>(
+                                BY_STACK,
+                                user -> user.isRemoved()
+                                        ? List.of()
+                                        : user.rights().deploy()),
                         new Index<>(BY_KEY, user -> List.of(user.key().fingerprint())),
                         new Index<>(BY_NAME, user -> user.isRemoved() ? List.of() : List.of(user.name())))));
         return Kind.ALL.stream()
                 .<Table<?>>map(kind -> tables.getOrDefault(kind.name(), Table.empty(List.of())))
                 .toList();
+    }
+
+    private static List<String> stack(Map<String, String> labels) {
+        String stack = labels.get(Deployment.STACK);
+        return stack == null ? List.of() : List.of(stack);
     }
 
     /// The node to which a task of a global service is bound; empty for all others.
@@ -304,6 +324,22 @@ final class Indexes {
                         container.configs().stream().map(reference -> reference.configId())))
                 .distinct()
                 .toList();
+    }
+
+    private static List<String> secretNames(Service service) {
+        return Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
+                .flatMap(spec -> Stream.concat(
+                        Settings.SERVICE_SECRETS.stream().flatMap(label -> secretNames(label, spec.labels())),
+                        spec.mounts().stream().flatMap(mount -> secretNames(Label.BACKUP_TO, mount.volumeLabels()))))
+                .distinct()
+                .toList();
+    }
+
+    private static Stream<String> secretNames(Setting<String> label, Map<String, String> labels) {
+        String name = labels.get(label.key());
+        return name == null
+                ? Stream.empty()
+                : Stream.of(name.strip(), labels.getOrDefault(Deployment.STACK, "") + "_" + name.strip());
     }
 
     private static List<String> followed(Service service) {

@@ -6,11 +6,15 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Stored;
 import io.panal.core.model.VolumeUse;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The named local volumes that the services' slots mount, in both directions. Immutable.
@@ -22,24 +26,46 @@ public final class Mounts implements Derived<Mounts> {
     /// A service's slots that mount one volume.
     ///
     /// @param slots the slots in their order, from 1; only the first if all slots mount the same
-    public record User(Id<Service> service, List<Integer> slots) {}
+    /// @param uses the mounts of the volume in these slots
+    public record User(Id<Service> service, List<Integer> slots, List<VolumeUse> uses) {}
 
-    private final Keyed<List<List<VolumeUse>>> byService;
+    /// @param hasTemplates whether a name or a label may differ from slot to slot
+    /// @param firstNames the volumes of the first slot
+    private record Uses(List<List<VolumeUse>> bySlot, boolean hasTemplates, Set<String> firstNames) {}
+
+    private final Keyed<Uses> byService;
     private final Keyed<List<User>> byVolume;
 
-    private Mounts(Keyed<List<List<VolumeUse>>> byService, Keyed<List<User>> byVolume) {
+    private Mounts(Keyed<Uses> byService, Keyed<List<User>> byVolume) {
         this.byService = byService;
         this.byVolume = byVolume;
     }
 
     /// As [VolumeUse#bySlot]; empty for a service without such volumes.
     public List<List<VolumeUse>> bySlot(Id<Service> service) {
-        return byService.find(service.value()).orElse(List.of());
+        return byService.find(service.value()).map(Uses::bySlot).orElse(List.of());
+    }
+
+    /// Returns whether the service has such volumes, and the one list of [#bySlot] holds for each of its tasks.
+    public boolean isSameForAllSlots(Id<Service> service) {
+        return byService
+                .find(service.value())
+                .filter(uses -> !uses.hasTemplates())
+                .isPresent();
     }
 
     /// The volumes of all slots of a service; a name may come several times.
     public Stream<String> namesOf(Id<Service> service) {
         return bySlot(service).stream().flatMap(List::stream).map(VolumeUse::name);
+    }
+
+    /// Returns the volumes of a service's first slot.
+    public Set<String> nameSetOf(Id<Service> service) {
+        return byService
+                .find(service.value())
+                .map(Uses::firstNames)
+                .map(Collections::unmodifiableSet)
+                .orElse(Set.of());
     }
 
     /// The volume's users, in the order of the services' ids.
@@ -58,7 +84,10 @@ public final class Mounts implements Derived<Mounts> {
             if (move.object() instanceof Service service
                     && !specOf(move.previous()).equals(specOf(move.next()))) {
                 List<List<VolumeUse>> uses = move.next().isEmpty() ? List.of() : VolumeUse.bySlot(service);
-                next = next.with(service.id(), uses.stream().allMatch(List::isEmpty) ? List.of() : uses);
+                next = next.with(
+                        service.id(),
+                        uses.stream().allMatch(List::isEmpty) ? List.of() : uses,
+                        hasTemplates(service.spec()));
             }
         }
         return next;
@@ -68,14 +97,29 @@ public final class Mounts implements Derived<Mounts> {
         return service.map(Service.class::cast).map(Service::spec);
     }
 
-    private Mounts with(Id<Service> service, List<List<VolumeUse>> uses) {
-        if (uses.equals(bySlot(service))) {
+    private static boolean hasTemplates(ServiceSpec spec) {
+        return spec.mounts().stream()
+                .flatMap(mount -> Stream.concat(Stream.of(mount.source()), mount.volumeLabels().values().stream()))
+                .anyMatch(text -> text.contains("{{"));
+    }
+
+    private Mounts with(Id<Service> service, List<List<VolumeUse>> uses, boolean hasTemplates) {
+        Optional<Uses> entry = unlessEmpty(uses)
+                .map(bySlot -> new Uses(
+                        bySlot,
+                        hasTemplates,
+                        bySlot.getFirst().stream()
+                                .map(VolumeUse::name)
+                                .collect(Collectors.toCollection(LinkedHashSet::new))));
+        if (entry.equals(byService.find(service.value()))) {
             return this;
         }
         Map<String, List<Integer>> slots = new LinkedHashMap<>();
+        Map<String, List<VolumeUse>> usesByName = new LinkedHashMap<>();
         namesOf(service).forEach(previous -> slots.put(previous, new ArrayList<>()));
         for (int slot = 1; slot <= uses.size(); slot++) {
             for (VolumeUse use : uses.get(slot - 1)) {
+                usesByName.computeIfAbsent(use.name(), _ -> new ArrayList<>()).add(use);
                 List<Integer> numbers = slots.computeIfAbsent(use.name(), _ -> new ArrayList<>());
                 if (numbers.isEmpty() || numbers.getLast() != slot) {
                     numbers.add(slot);
@@ -83,10 +127,16 @@ public final class Mounts implements Derived<Mounts> {
             }
         }
         Map<String, List<User>> users = new LinkedHashMap<>();
-        slots.forEach((name, numbers) ->
-                users.put(name, replaced(usersOf(name), new User(service, List.copyOf(numbers)))));
+        slots.forEach((name, numbers) -> users.put(
+                name,
+                replaced(
+                        usersOf(name),
+                        new User(
+                                service,
+                                List.copyOf(numbers),
+                                List.copyOf(usesByName.getOrDefault(name, List.of()))))));
         return new Mounts(
-                byService.with(Map.of(service.value(), uses), Mounts::unlessEmpty),
+                byService.with(Map.of(service.value(), entry), next -> next),
                 byVolume.with(users, Mounts::unlessEmpty));
     }
 

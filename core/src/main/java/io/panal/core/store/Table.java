@@ -5,6 +5,7 @@ import io.panal.core.model.Stored;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,8 @@ public final class Table<T extends Stored<T>> {
     }
 
     private static final int NUMBERED = 9;
+    /// An object with more keys gets a set for them.
+    private static final int SEARCHED_KEYS_MAX = 8;
 
     private static <T extends Stored<T>> Sorted.Order<T> byId() {
         return new Sorted.Order<>(
@@ -145,6 +148,7 @@ public final class Table<T extends Stored<T>> {
         Function<String, Sorted.Editor<T>> begin = key -> entry(index, key).edit();
         for (Move<T> move : moves) {
             Collection<String> is = move.next().map(keysOf).orElse(List.of());
+            is = is.size() > SEARCHED_KEYS_MAX ? new LinkedHashSet<>(is) : is;
             for (String key : move.previous().map(keysOf).orElse(List.of())) {
                 if (!is.contains(key)) {
                     editors.computeIfAbsent(key, begin).remove(move.previous().orElseThrow());

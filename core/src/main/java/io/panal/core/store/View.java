@@ -50,6 +50,7 @@ public final class View {
     private final Removed removed;
     private final DecisionHistory decisions;
     private final Optional<Instant> committedAt;
+    private final Memo memo = new Memo();
 
     private View(
             long version,
@@ -67,11 +68,12 @@ public final class View {
     }
 
     /// All [Derived] values, except the tables' indexes.
-    private record Tallies(Leases leases, Slots slots, Loads loads, Mounts mounts) {
-        static final Tallies NONE = new Tallies(Leases.NONE, Slots.NONE, Loads.NONE, Mounts.NONE);
+    private record Tallies(Leases leases, Slots slots, Loads loads, Mounts mounts, Footprints footprints) {
+        static final Tallies NONE = new Tallies(Leases.NONE, Slots.NONE, Loads.NONE, Mounts.NONE, Footprints.NONE);
 
         <T extends Stored<T>> Tallies after(List<Move<T>> moves) {
-            return new Tallies(leases.after(moves), slots.after(moves), loads.after(moves), mounts.after(moves));
+            return new Tallies(
+                    leases.after(moves), slots.after(moves), loads.after(moves), mounts.after(moves), footprints);
         }
     }
 
@@ -159,6 +161,21 @@ public final class View {
         return services().under(Indexes.BY_STACK, stack);
     }
 
+    /// Returns a stack's services, networks, secrets, configs or volumes; for users, those who may deploy it.
+    public <T extends Stored<T>> Collection<T> inStack(Kind<T> kind, String stack) {
+        return table(kind).under(Indexes.BY_STACK, stack);
+    }
+
+    /// Returns the services or volumes with a label that may mean a secret of this name, also after a rollback.
+    public <T extends Stored<T>> Collection<T> namingSecret(Kind<T> kind, String secret) {
+        return table(kind).under(Indexes.BY_SECRET_NAME, secret);
+    }
+
+    /// Returns the names of the stacks that have a deployer.
+    public Stream<String> stacksWithDeployers() {
+        return users().keys(Indexes.BY_STACK);
+    }
+
     public Table<Certificate> certificates() {
         return table(Kind.CERTIFICATE);
     }
@@ -229,6 +246,14 @@ public final class View {
     /// The secrets with the label [Label#ALERT_FORMAT].
     public Collection<Secret> alertSecrets() {
         return secrets().under(Indexes.BY_STANDING, Indexes.RECEIVER);
+    }
+
+    public Memo memo() {
+        return memo;
+    }
+
+    public Footprints footprints() {
+        return tallies.footprints();
     }
 
     public Mounts mounts() {
@@ -517,7 +542,12 @@ public final class View {
         for (int from = 0; from < changes.size(); from = (int) (next.version - version)) {
             next = next.afterRun(kindOf(changes.get(from)), changes.subList(from, changes.size()), at);
         }
-        return next;
+        return next.withFootprints(footprints().after(changes, this, next));
+    }
+
+    private View withFootprints(Footprints next) {
+        var sums = new Tallies(tallies.leases(), tallies.slots(), tallies.loads(), tallies.mounts(), next);
+        return new View(version, tables, sums, removed, decisions, committedAt);
     }
 
     private static Kind<?> kindOf(Change change) {
@@ -598,7 +628,12 @@ public final class View {
         return new View(
                 version,
                 tables,
-                new Tallies(tallies.leases().remembering(latest), tallies.slots(), tallies.loads(), tallies.mounts()),
+                new Tallies(
+                        tallies.leases().remembering(latest),
+                        tallies.slots(),
+                        tallies.loads(),
+                        tallies.mounts(),
+                        Footprints.measure(this)),
                 removed,
                 decisions,
                 committedAt);

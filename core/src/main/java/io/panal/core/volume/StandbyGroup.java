@@ -9,11 +9,13 @@ import io.panal.core.model.Standby;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
+import io.panal.core.store.Memo;
 import io.panal.core.store.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +36,21 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         if (!mayHaveOne || volume.owner().isEmpty() || volume.condition().state() == Volume.State.REMOVING) {
             return Optional.empty();
         }
+        Id<Node> owner = volume.owner().get();
+        return view.memo().find(new GroupOf(volume.name(), owner)).or(() -> {
+            Optional<StandbyGroup> found = search(volume, view);
+            found.filter(group -> group.volumes.size() >= VolumeClaims.MEMOIZED_VOLUMES_MIN)
+                    .ifPresent(group ->
+                            group.volumes.forEach(member -> view.memo().put(new GroupOf(member.name(), owner), group)));
+            return found;
+        });
+    }
+
+    private record TasksWithMounts(Id<Node> node) implements Memo.Key<List<Task>> {}
+
+    private record GroupOf(String volume, Id<Node> owner) implements Memo.Key<StandbyGroup> {}
+
+    private static Optional<StandbyGroup> search(Volume volume, View view) {
         VolumeClaims.Group group =
                 isIdle(volume, view) ? idleGroup(volume, view) : VolumeClaims.group(volume.name(), view);
         List<Volume> volumes = group.volumes(view).stream()
@@ -195,23 +212,34 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
 
     /// Returns the tasks that should run with the volumes, whether or not they have a node.
     public Stream<Task> desiredTasks(View view) {
-        return volumes.stream()
-                .flatMap(volume -> view.mounts().usersOf(volume.name()).stream()
-                        .flatMap(user -> VolumeClaims.pinnedTo(volume.name(), user, view).stream()))
-                .filter(Task::isDesired);
+        Set<String> names = volumes.stream().map(Volume::name).collect(Collectors.toCollection(LinkedHashSet::new));
+        return VolumeClaims.pinnedToAny(names, view).filter(Task::isDesired);
     }
 
     /// Returns the tasks on the owner that may write to the volumes, including those of removed services.
     public List<Task> writers(View view) {
-        return view.tasksOn(owner()).stream()
-                .filter(task -> task.isAssigned() && !task.isEnded() && writes(task, view))
+        return view
+                .memo()
+                .get(
+                        new TasksWithMounts(owner()),
+                        () -> view.tasksOn(owner()).stream()
+                                .filter(task -> task.isAssigned()
+                                        && !task.isEnded()
+                                        && !view.revisionOf(task)
+                                                .spec()
+                                                .mounts()
+                                                .isEmpty())
+                                .toList())
+                .stream()
+                .filter(task -> writes(task, view))
                 .toList();
     }
 
     private boolean writes(Task task, View view) {
         if (view.services().find(task.serviceId()).isPresent()) {
-            return VolumeClaims.uses(task, view).stream()
-                    .anyMatch(use -> use.isWritable() && group.names().contains(use.name()));
+            return VolumeClaims.mountsAny(task, group.names(), view)
+                    && VolumeClaims.uses(task, view).stream()
+                            .anyMatch(use -> use.isWritable() && group.names().contains(use.name()));
         }
         // Without its service, a template cannot be filled in, and may name any volume.
         return view.revisionOf(task).spec().mounts().stream()

@@ -3,6 +3,7 @@ package io.panal.core.volume;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
+import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
@@ -10,11 +11,13 @@ import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.setting.Setting;
+import io.panal.core.store.Memo;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,25 +29,83 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Which tasks and services are bound to which volumes.
 public final class VolumeClaims {
+    /// Results with fewer volumes are cheaper to compute again than to keep.
+    static final int MEMOIZED_VOLUMES_MIN = 4;
+
+    private record VolumesOfTask(Id<Revision> revision, int slot) implements Memo.Key<List<Volume>> {}
+
+    private record UsesOfTask(Id<Revision> revision, int slot) implements Memo.Key<List<VolumeUse>> {}
+
+    private record NamesOfTask(Id<Revision> revision, int slot) implements Memo.Key<Set<String>> {}
+
+    private record GroupOf(String volume, boolean isSavedTogether) implements Memo.Key<Group> {}
+
     private VolumeClaims() {}
+
+    /// Runs a query about a task's mounts, through the view's memo if the task has many.
+    private static <V> V query(
+            Task task, View view, BiFunction<Id<Revision>, Integer, Memo.Key<V>> key, Supplier<V> query) {
+        return view.revisionOf(task).spec().mounts().size() < MEMOIZED_VOLUMES_MIN
+                ? query.get()
+                : view.memo()
+                        .get(key.apply(task.origin().revision(), task.origin().slot()), query);
+    }
 
     /// The volumes of a task that have a place in the state, and so decide its node; empty if it may run anywhere.
     public static List<Volume> of(Task task, View view) {
-        if (view.volumes().size() == 0) {
-            return List.of();
+        return view.volumes().size() == 0
+                ? List.of()
+                : query(task, view, VolumesOfTask::new, () -> findVolumes(task, view));
+    }
+
+    /// Returns whether a volume is among [#of].
+    public static boolean claims(Task task, Volume volume, View view) {
+        for (Volume claimed : of(task, view)) {
+            if (claimed.id().equals(volume.id())) {
+                return true;
+            }
         }
-        List<Volume> found = new ArrayList<>();
+        return false;
+    }
+
+    /// Returns whether a task mounts any of these named local volumes.
+    static boolean mountsAny(Task task, Set<String> volumes, View view) {
+        if (view.revisionOf(task).spec().mounts().isEmpty()) {
+            return false;
+        }
+        boolean isIndexed = view.mounts().isSameForAllSlots(task.serviceId())
+                && view.services()
+                        .require(task.serviceId())
+                        .revision()
+                        .equals(task.origin().revision());
+        Set<String> names = isIndexed
+                ? view.mounts().nameSetOf(task.serviceId())
+                : query(
+                        task,
+                        view,
+                        NamesOfTask::new,
+                        () -> uses(task, view).stream()
+                                .map(VolumeUse::name)
+                                .collect(Collectors.toCollection(LinkedHashSet::new)));
+        return names.size() < volumes.size()
+                ? !Collections.disjoint(volumes, names)
+                : !Collections.disjoint(names, volumes);
+    }
+
+    private static List<Volume> findVolumes(Task task, View view) {
+        Map<String, Volume> found = new LinkedHashMap<>();
         for (VolumeUse use : desired(task, view)) {
-            view.volumeNamed(use.name())
-                    .filter(volume -> !found.contains(volume))
-                    .ifPresent(found::add);
+            view.volumeNamed(use.name()).ifPresent(volume -> found.put(use.name(), volume));
         }
-        return found;
+        return List.copyOf(found.values());
     }
 
     /// The mounts of a task whose volumes are pinned, or will be when it gets a node.
@@ -62,6 +123,10 @@ public final class VolumeClaims {
 
     /// All mounts of named local volumes of a task; none if its service was removed.
     public static List<VolumeUse> uses(Task task, View view) {
+        return query(task, view, UsesOfTask::new, () -> findUses(task, view));
+    }
+
+    private static List<VolumeUse> findUses(Task task, View view) {
         TaskSpec spec = view.revisionOf(task).spec();
         Optional<Service> service =
                 spec.mounts().isEmpty() ? Optional.empty() : view.services().find(task.serviceId());
@@ -70,33 +135,28 @@ public final class VolumeClaims {
         }
         List<List<VolumeUse>> known = view.mounts().bySlot(task.serviceId());
         int slot = task.origin().slot();
-        return slot >= 1
-                        && slot <= known.size()
-                        && spec.mounts().equals(service.get().spec().mounts())
-                ? known.get(slot - 1)
-                : VolumeUse.of(service.get(), spec, slot);
+        boolean hasPresentMounts = task.origin().revision().equals(service.get().revision())
+                || spec.mounts().equals(service.get().spec().mounts());
+        if (hasPresentMounts && slot >= 1 && slot <= known.size()) {
+            return known.get(slot - 1);
+        }
+        if (hasPresentMounts && view.mounts().isSameForAllSlots(task.serviceId())) {
+            return known.getFirst();
+        }
+        return VolumeUse.of(service.get(), spec, slot);
     }
 
     /// The services whose tasks run where the volume is.
     public static List<Service> users(String volume, View view) {
         return view.mounts().usersOf(volume).stream()
-                .filter(user -> usesOf(volume, user, view).stream().anyMatch(use -> isBound(use, view)))
+                .filter(user -> user.uses().stream().anyMatch(use -> isBound(use, view)))
                 .map(user -> view.services().require(user.service()))
                 .toList();
     }
 
-    /// The mounts of a volume in one service's slots.
-    public static List<VolumeUse> usesOf(String volume, Mounts.User user, View view) {
-        List<List<VolumeUse>> bySlot = view.mounts().bySlot(user.service());
-        List<VolumeUse> found = new ArrayList<>();
-        user.slots().forEach(slot -> found.addAll(bySlot.get(slot - 1)));
-        found.removeIf(use -> !use.name().equals(volume));
-        return found;
-    }
-
     /// The tasks of a service that must run where the volume is, including ended ones.
     public static List<Task> pinnedTo(String volume, Mounts.User user, View view) {
-        List<VolumeUse> uses = usesOf(volume, user, view);
+        List<VolumeUse> uses = new ArrayList<>(user.uses());
         uses.removeIf(use -> !isBound(use, view));
         List<Task> tasks = new ArrayList<>();
         if (uses.stream().anyMatch(use -> !use.isOfSlot())) {
@@ -104,16 +164,33 @@ public final class VolumeClaims {
         } else if (!uses.isEmpty()) {
             user.slots().forEach(slot -> tasks.addAll(view.tasksIn(user.service(), slot, "")));
         }
-        tasks.removeIf(
-                task -> desired(task, view).stream().noneMatch(use -> use.name().equals(volume)));
+        Id<Revision> present = view.services().require(user.service()).revision();
+        tasks.removeIf(task -> !task.origin().revision().equals(present)
+                && uses(task, view).stream().noneMatch(use -> use.name().equals(volume) && isBound(use, view)));
         return tasks;
+    }
+
+    /// Returns the tasks of [#pinnedTo] for several volumes, without a pass over the tasks for each volume.
+    public static Stream<Task> pinnedToAny(Set<String> volumes, View view) {
+        record Place(Id<Service> service, List<Integer> slots) {}
+        return volumes.stream()
+                .flatMap(name -> view.mounts().usersOf(name).stream())
+                .flatMap(user -> user.uses().stream()
+                        .filter(use -> isBound(use, view))
+                        .map(use -> new Place(user.service(), use.isOfSlot() ? user.slots() : List.of())))
+                .distinct()
+                .flatMap(place -> place.slots().isEmpty()
+                        ? view.tasksOf(place.service()).stream()
+                        : place.slots().stream().flatMap(slot -> view.tasksIn(place.service(), slot, "").stream()))
+                .filter(task ->
+                        uses(task, view).stream().anyMatch(use -> volumes.contains(use.name()) && isBound(use, view)));
     }
 
     /// The labels that the mounts of all services give a volume.
     public static Map<String, String> labels(String volume, View view) {
         Map<String, String> labels = new TreeMap<>();
         for (Mounts.User user : view.mounts().usersOf(volume)) {
-            usesOf(volume, user, view).forEach(use -> labels.putAll(use.labels()));
+            user.uses().forEach(use -> labels.putAll(use.labels()));
         }
         // The label concerns one service's tasks, and the volume is pinned for those of others.
         labels.remove(Label.VOLUME_PIN.key());
@@ -143,7 +220,7 @@ public final class VolumeClaims {
 
     /// The group of a volume, which contains the volume itself.
     public static Group group(String volume, View view) {
-        return group(volume, use -> isBound(use, view), view);
+        return group(new GroupOf(volume, false), use -> isBound(use, view), view);
     }
 
     /// The volumes whose files fit only to those of the same moment, because one task writes to several. A dump is
@@ -152,7 +229,7 @@ public final class VolumeClaims {
     /// @return begins with the volume itself
     public static List<String> savedTogether(String volume, View view) {
         Group group = group(
-                volume,
+                new GroupOf(volume, true),
                 use -> use.isPinned()
                         && use.isWritable()
                         && !VolumeSettings.of(use.labels()).isDump(),
@@ -162,27 +239,39 @@ public final class VolumeClaims {
                 .toList();
     }
 
-    private static Group group(String volume, Predicate<VolumeUse> connects, View view) {
+    private static Group group(GroupOf key, Predicate<VolumeUse> connects, View view) {
+        return view.memo().find(key).orElseGet(() -> {
+            Group group = searchGroup(key.volume(), connects, view);
+            if (group.names().size() >= MEMOIZED_VOLUMES_MIN) {
+                group.names().forEach(name -> view.memo().put(new GroupOf(name, key.isSavedTogether()), group));
+            }
+            return group;
+        });
+    }
+
+    private static Group searchGroup(String volume, Predicate<VolumeUse> connects, View view) {
         NavigableSet<String> names = new TreeSet<>(List.of(volume));
         NavigableMap<String, Service> slots = new TreeMap<>();
+        Set<String> visitedSlots = new LinkedHashSet<>();
         Deque<String> open = new ArrayDeque<>(names);
         while (!open.isEmpty()) {
-            String next = open.remove();
-            for (Mounts.User user : view.mounts().usersOf(next)) {
-                Service service = view.services().require(user.service());
+            for (Mounts.User user : view.mounts().usersOf(open.remove())) {
+                if (user.uses().stream().noneMatch(connects)) {
+                    continue;
+                }
                 for (int slot : user.slots()) {
-                    List<String> ofSlot = view.mounts().bySlot(service.id()).get(slot - 1).stream()
-                            .filter(connects)
-                            .map(VolumeUse::name)
-                            .toList();
-                    if (ofSlot.contains(next)) {
-                        slots.put(service.id() + " " + ofSlot, service);
+                    if (visitedSlots.add(user.service() + " " + slot)) {
+                        List<String> ofSlot = view.mounts().bySlot(user.service()).get(slot - 1).stream()
+                                .filter(connects)
+                                .map(VolumeUse::name)
+                                .toList();
+                        slots.put(user.service() + " " + ofSlot, view.services().require(user.service()));
                         ofSlot.stream().filter(names::add).forEach(open::add);
                     }
                 }
             }
         }
-        return new Group(names, List.copyOf(slots.values()));
+        return new Group(Collections.unmodifiableNavigableSet(names), List.copyOf(slots.values()));
     }
 
     /// The tasks on a volume's node that mount it and have not ended.
@@ -201,9 +290,7 @@ public final class VolumeClaims {
         List<Task> found = new ArrayList<>();
         byOwner.forEach((node, names) -> {
             for (Task task : view.tasksOn(node)) {
-                if (task.isAssigned()
-                        && !task.isEnded()
-                        && uses(task, view).stream().anyMatch(use -> names.contains(use.name()))) {
+                if (task.isAssigned() && !task.isEnded() && mountsAny(task, names, view)) {
                     found.add(task);
                 }
             }

@@ -181,7 +181,7 @@ public final class VolumeWriters {
         }
         return view.mounts().usersOf(use.name()).stream()
                 .filter(user -> !user.service().equals(service.id())
-                        && VolumeClaims.usesOf(use.name(), user, view).stream().anyMatch(other -> collide(use, other)))
+                        && user.uses().stream().anyMatch(other -> collide(use, other)))
                 .map(user -> view.services().require(user.service()))
                 .filter(other -> isActive(other, view) && !areCompanions(service, other))
                 .map(other -> new Rival(use.name(), other));

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.FileTemplate;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskTemplate;
+import io.panal.core.model.TemplateOutline;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,7 +73,7 @@ class FileTemplateTest {
         assertThat(filled("{{env \"COLOUR\"}}|{{env `EMPTY`}}|{{ secret \"db\" }}|{{config \"/etc/motto\"}}"))
                 .isEqualTo("blue=green||hunter2|festina lente");
         assertThat(filled("{{secret \"of another\"}}.")).isEqualTo(".");
-        assertThat(FileTemplate.missing(
+        assertThat(findMissing(
                         coded("{{secret \"db\"}} {{env \"NONE\"}} {{secret \"of another\"}}"),
                         SPEC.containerSpec().orElseThrow()))
                 .contains("secret of another");
@@ -81,5 +85,10 @@ class FileTemplateTest {
         assertThat(FileTemplate.unknown(coded("a " + text))).isPresent();
         assertThat(FileTemplate.unknown(coded("{{.Task.ID}} {{.Service.Labels.any}} {{env \"A\"}} } {")))
                 .isEmpty();
+    }
+
+    private static Optional<String> findMissing(String data, ContainerSpec container) {
+        return new FileTemplate(TaskTemplate.ofAny(Map.of()), container, Map.of())
+                .findMissing(TemplateOutline.parse(data));
     }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LastOrdersTest {
@@ -288,5 +289,41 @@ class LastOrdersTest {
 
         assertThat(kept.get(1).files().get("config"))
                 .isSameAs(kept.get(0).files().get("config"));
+    }
+
+    @Test
+    void tasksOfARevisionShareOneSpecUnlessTheNodeIsOlder() {
+        TaskSpec large = Codec.JSON.read(
+                "{\"ContainerSpec\": {\"Env\": [\"%s\"]}}"
+                        .formatted("x".repeat(50_000))
+                        .getBytes(StandardCharsets.UTF_8),
+                TaskSpec.class);
+        var service = new Assignment.ServiceIdentity(new Id<>("web"), "web", Map.of());
+        Assignments orders = Stream.generate(() -> any(1))
+                .filter(sample -> sample.tasks().size() > 2)
+                .findFirst()
+                .orElseThrow()
+                .mapTasks(task -> new Assignment(
+                        task.task(),
+                        1,
+                        task.desired(),
+                        service,
+                        large,
+                        List.of(),
+                        List.of(),
+                        false,
+                        false,
+                        Map.of(),
+                        "login"));
+
+        Downward message = manager.told("session", orders);
+        Assignments received = heard(message);
+
+        assertThat(received).isEqualTo(orders);
+        assertThat(received.tasks().getLast().spec())
+                .isSameAs(received.tasks().getFirst().spec());
+        assertThat(Codec.BINARY.write(message).length).isLessThan(70_000);
+        assertThat(((Downward.Orders) new LastOrders("0.3.0").told("session", orders)).assignments())
+                .isEqualTo(orders);
     }
 }

@@ -180,7 +180,8 @@ class UpdateTest {
                 List.of(),
                 pullsEarly,
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty(),
+                0));
         cluster.changeLeader();
         Id<Service> web = cluster.create(replicated("web", 1, "web:1"));
         cluster.settle();

@@ -29,6 +29,9 @@ final class LeaderHealth {
     /// A quicker list is always made again.
     private static final Duration CACHE_THRESHOLD = Duration.ofMillis(200);
 
+    /// So many tasks, or list entries in specs, explain a slow list better than a busy host does.
+    private static final int LARGE_SWARM = 10_000;
+
     private record Duty(long term, Id<Secret> receiver) {}
 
     private final ManagerRole role;
@@ -73,8 +76,9 @@ final class LeaderHealth {
         if (reused.isOver()) {
             Stopwatch took = Stopwatch.started();
             listed = Problems.of(seen);
-            boolean isCostly =
-                    took.hasReached(CACHE_THRESHOLD) && seen.view().tasks().size() > 10_000;
+            boolean isCostly = took.hasReached(CACHE_THRESHOLD)
+                    && (seen.view().tasks().size() > LARGE_SWARM
+                            || seen.view().footprints().total().values() > LARGE_SWARM);
             reused = Deadline.after(isCostly ? took.elapsed().multipliedBy(REUSE) : Duration.ZERO);
         }
         return seen.view()

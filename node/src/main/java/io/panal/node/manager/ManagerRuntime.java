@@ -194,7 +194,13 @@ public final class ManagerRuntime implements AutoCloseable {
         this.backpressure = new Backpressure(state, liveness);
         ActorLoop.Timekeeping<ManagerEvent> timekeeping =
                 new ActorLoop.Timekeeping<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new);
-        this.loop = new ActorLoop<>(ACTOR, new Manager(Limits.DEFAULT, liveness), timekeeping, this::perform, broken)
+        this.loop = new ActorLoop<>(
+                        ACTOR,
+                        new Manager(Limits.DEFAULT, liveness)
+                                .useCpuClock(() -> Duration.ofNanos(ActorLoop.readCpuNanos())),
+                        timekeeping,
+                        this::perform,
+                        broken)
                 .recordCpuTimesIn(turnCpuTimes)
                 .start();
         this.members = new MemberWork(log::member, loop::tell);
@@ -531,7 +537,10 @@ public final class ManagerRuntime implements AutoCloseable {
             from.close("another host may have this node's identity");
             return;
         }
-        sessions.put(session, new SessionOrders(from, new LastOrders()));
+        sessions.put(
+                session,
+                new SessionOrders(
+                        from, new LastOrders(hello.description().engine().engineVersion())));
         opened.put(from, new Opened(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
         newest.put(node, from);
         // This manager led when the session was accepted, and lost the lead before the node's hello: the session

@@ -277,11 +277,12 @@ final class ActiveMembership implements AutoCloseable {
     Upward.Hello greeting(String problem) {
         Credentials credentials = identity.credentials();
         var report = new Membership.Report(
-                hostId,
-                Optional.of(credentials.certificate().getNotAfter().toInstant()),
-                Consensus.nameOf(files.log()),
-                manager.isPresent() ? details.advertiseAddress() : "",
-                problem);
+                        hostId,
+                        Optional.of(credentials.certificate().getNotAfter().toInstant()),
+                        Consensus.nameOf(files.log()),
+                        manager.isPresent() ? details.advertiseAddress() : "",
+                        problem)
+                .withHeapBytes(Runtime.getRuntime().maxMemory());
         return new Upward.Hello(description.certified(TlsFacts.of(credentials)), details.dataPathAddress(), report);
     }
 

@@ -75,7 +75,7 @@ public final class SlotAddresses {
     public static Volume reconcile(Volume volume, View view) {
         List<SlotAddress> addresses = new ArrayList<>(volume.addresses());
         for (Mounts.User user : view.mounts().usersOf(volume.name())) {
-            if (VolumeClaims.usesOf(volume.name(), user, view).stream().anyMatch(VolumeUse::isExclusive)) {
+            if (user.uses().stream().anyMatch(VolumeUse::isExclusive)) {
                 VolumeClaims.pinnedTo(volume.name(), user, view).stream()
                         .filter(task -> task.isLive() && task.isAssigned())
                         .filter(task ->

@@ -1,9 +1,11 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.access.StackMemory;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Voters;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
+import java.util.Optional;
 
 /// Checks commands and adds their changes to the draft. A refused command changes nothing.
 public final class Control {
@@ -14,8 +16,26 @@ public final class Control {
     public static Response apply(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         View before = turn.view();
         Response response = ServiceControl.privilegeRefusal(command, before)
-                .orElseGet(() -> checked(command, turn, members, unclaimed));
+                .orElseGet(() -> command instanceof Command.OfUser request
+                        ? applyWithinShare(request, turn, members, unclaimed)
+                        : checked(command, turn, members, unclaimed));
         ReleaseControl.record(command, response, before, turn);
+        return response;
+    }
+
+    /// Runs a deployer's command on trial, and keeps the result only if the deployer's stacks have room for it.
+    private static Response applyWithinShare(
+            Command.OfUser request, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
+        Turn trial = turn.trial();
+        Response response = checked(request, trial, members, unclaimed);
+        Optional<String> excess = turn.view()
+                .users()
+                .find(request.user())
+                .flatMap(user -> StackMemory.refusal(user, turn.view(), trial.view()));
+        if (excess.isPresent()) {
+            return new Response.Denied(excess.get());
+        }
+        turn.adopt(trial);
         return response;
     }
 

@@ -91,8 +91,8 @@ final class FileControl {
     }
 
     /// The services whose volumes name a secret as their repository.
-    private static Stream<Service> backedUpTo(Id<?> secret, View view) {
-        return view.volumes().all().stream()
+    private static Stream<Service> backedUpTo(Id<?> secret, String name, View view) {
+        return view.namingSecret(Kind.VOLUME, name).stream()
                 .filter(volume -> view.repositoryNamed(VolumeSettings.of(volume).repository(), volume.labels())
                         .filter(found -> found.id().equals(secret))
                         .isPresent())
@@ -131,11 +131,11 @@ final class FileControl {
         }
         List<String> users = Stream.of(
                         turn.view().servicesWith(id).stream(),
-                        backedUpTo(id, turn.view()),
+                        backedUpTo(id, name.get(), turn.view()),
                         RouteControl.naming(id, turn.view()))
                 .flatMap(services -> services)
-                .distinct()
                 .map(service -> service.spec().name())
+                .distinct()
                 .sorted()
                 .toList();
         if (!users.isEmpty()) {

@@ -12,7 +12,6 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.setting.LabelError;
 import io.panal.core.store.View;
-import io.panal.core.volume.VolumeClaims;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -137,7 +136,7 @@ final class LabelChecks {
     private static List<VolumeUse> storedUses(String volume, Service service, View view) {
         return view.mounts().usersOf(volume).stream()
                 .filter(user -> user.service().equals(service.id()))
-                .flatMap(user -> VolumeClaims.usesOf(volume, user, view).stream())
+                .flatMap(user -> user.uses().stream())
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package io.panal.core.manager.control;
 import io.panal.core.access.NameClaims;
 import io.panal.core.access.Stacks;
 import io.panal.core.codec.Codec;
+import io.panal.core.codec.HeapSize;
 import io.panal.core.decision.Decision;
 import io.panal.core.manager.orchestrator.HistoryWriter;
 import io.panal.core.manager.turn.Turn;
@@ -19,12 +20,14 @@ import io.panal.core.model.StackRecord.Member;
 import io.panal.core.model.StackRecord.Need;
 import io.panal.core.model.StackRecord.StackRelease;
 import io.panal.core.model.Stored;
+import io.panal.core.store.Mounts;
 import io.panal.core.store.StackHistory;
 import io.panal.core.store.View;
 import io.panal.core.text.ImageNames;
 import io.panal.core.volume.RollbackChecks;
 import io.panal.core.volume.UnclaimedVolumes;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +42,14 @@ import tools.jackson.databind.node.ObjectNode;
 /// Returns a stack to a release with ordinary commands, which pass all checks again. They run on trial, so that
 /// one refusal changes nothing.
 final class ReleaseRestore {
+    /// The work that a deployer's rollback may take, in the [HeapSize#values] of the specs that its steps read. A
+    /// rollback is one batch, so it cannot be split.
+    private static final long WORK_OF_DEPLOYER = 8_000;
+
+    private static final long WORK_OF_ADMINISTRATOR = 150_000;
+    /// What a step costs whatever its size.
+    private static final long WORK_OF_STEP = 30;
+
     private final StackHistory history;
     private final Deployment run;
     private final Turn trial;
@@ -48,11 +59,14 @@ final class ReleaseRestore {
     /// The object that stands for each needed one now, by the recorded id.
     private final Map<String, Stored<?>> successors = new TreeMap<>();
 
+    private long workLeft;
+
     private ReleaseRestore(Command.RollBackStack command, Turn turn, BiFunction<Command, Turn, Response> control) {
         this.history = new StackHistory(command.stack(), turn.view());
         this.run = command.deployment();
         this.trial = turn.trial();
         this.control = control;
+        this.workLeft = run.isConfined() ? WORK_OF_DEPLOYER : WORK_OF_ADMINISTRATOR;
     }
 
     /// @param control carries out a command with the caller's rights
@@ -73,7 +87,7 @@ final class ReleaseRestore {
         View before = restore.history.view();
         restore.warnings.addAll(
                 RollbackChecks.warnings(before.servicesOfStack(command.stack()), before, restore.trial.view()));
-        restore.trial.draft().changes().forEach(turn.draft()::add);
+        turn.draft().adopt(restore.trial.draft());
         turn.decide(new Decision.StackRollback(command.stack(), command.release()));
         new HistoryWriter(command.stack(), turn).begin(command.deployment(), command.release(), restore.history.view());
         return new Response.Done(command.stack(), 0, restore.warnings);
@@ -132,11 +146,14 @@ final class ReleaseRestore {
     }
 
     /// Repeats refused steps as long as others succeed: a service may need a port that another one releases.
-    private static <T> Optional<Response> each(List<T> subjects, Function<T, Optional<Response>> step) {
+    private <T> Optional<Response> each(List<T> subjects, Function<T, Optional<Response>> step) {
         List<T> refused = new ArrayList<>();
         Optional<Response> refusal = Optional.empty();
         for (T subject : subjects) {
             Optional<Response> response = step.apply(subject);
+            if (workLeft < 0) {
+                return response;
+            }
             if (response.isPresent()) {
                 refused.add(subject);
                 refusal = response;
@@ -145,7 +162,31 @@ final class ReleaseRestore {
         return refused.size() == subjects.size() ? refusal : each(refused.reversed(), step);
     }
 
+    /// Estimates a step's work. The checks of a service also read the services that share its volumes.
+    private long estimateWork(Command command) {
+        View view = trial.view();
+        Optional<ServiceSpec> spec = command instanceof Command.RemoveService remove
+                ? view.services().find(remove.id()).map(Service::spec)
+                : MixedReleases.spec(command);
+        long ofSharers = spec.stream()
+                .flatMap(service -> service.mounts().stream())
+                .flatMap(mount -> view.mounts().usersOf(mount.source()).stream())
+                .map(Mounts.User::service)
+                .distinct()
+                .mapToLong(sharer ->
+                        view.footprints().of(view.services().require(sharer)).values())
+                .sum();
+        HeapSize size = spec.map(ServiceSpec::measure).orElseGet(() -> HeapSize.of(command));
+        return WORK_OF_STEP + size.values() + (size.bytes() >> 9) + ofSharers / 4;
+    }
+
     private Optional<Response> send(Command command) {
+        workLeft -= estimateWork(command);
+        if (workLeft < 0) {
+            return Optional.of(
+                    new Response.Refused(
+                            "so many changes are too much work for one request: deploy the release's file instead, or run `docker service rollback` for single services"));
+        }
         Response response = control.apply(command, trial);
         if (response instanceof Response.Done done) {
             warnings.addAll(done.warnings());
@@ -228,8 +269,15 @@ final class ReleaseRestore {
     }
 
     private ServiceSpec withSuccessors(Member member) {
+        if (member.needs().stream()
+                .allMatch(need -> Objects.requireNonNull(successors.get(need.id()))
+                        .id()
+                        .value()
+                        .equals(need.id()))) {
+            return member.spec();
+        }
         JsonNode tree = Codec.JSON.tree(member.spec());
-        for (Need need : member.needs()) {
+        for (Need need : new LinkedHashSet<>(member.needs())) {
             Stored<?> successor = Objects.requireNonNull(successors.get(need.id()));
             if (successor.id().value().equals(need.id())) {
                 continue;

@@ -30,6 +30,10 @@ public final class Responses {
     public static final Response LOSS_OF_QUORUM =
             precondition("can't remove member from the raft: this would result in a loss of quorum");
 
+    /// The response to a deployer's command that has waited in vain for its share of the leader's time.
+    public static final Response THROTTLED = new Response.Unavailable(
+            "this user's requests have used up their share of the leader's time, and this one has changed nothing: send fewer at once, or try again in a few seconds");
+
     private Responses() {}
 
     /// The version is set after the commit.

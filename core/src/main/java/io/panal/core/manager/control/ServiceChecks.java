@@ -1,22 +1,22 @@
 package io.panal.core.manager.control;
 
-import io.panal.core.agent.FileTemplate;
 import io.panal.core.expansion.ExpansionBudget;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.turn.Limits;
-import io.panal.core.model.Config;
 import io.panal.core.model.ContainerSpec;
-import io.panal.core.model.Id;
+import io.panal.core.model.FileTemplate;
 import io.panal.core.model.Network;
-import io.panal.core.model.Secret;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.ServiceSpec.Mode;
 import io.panal.core.model.Stored;
 import io.panal.core.model.TaskSpec;
-import io.panal.core.store.Table;
+import io.panal.core.model.TaskTemplate;
+import io.panal.core.store.StoredFile;
 import io.panal.core.store.View;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -97,49 +97,46 @@ final class ServiceChecks {
                 : Optional.empty();
     }
 
-    /// A secret or config in a service's spec.
-    ///
-    /// @param there the stored object with this id and name
-    private record FileReference(String kind, String name, Optional<Kept> there) {}
-
-    private record Kept(String name, Optional<ContainerSpec.Mount.LogDriverLike> templating, String data) {}
-
     private static Optional<Response> files(ServiceSpec spec, View view) {
-        return spec.taskTemplate().containerSpec().flatMap(container -> {
-            Stream<FileReference> secrets = container.secrets().stream()
-                    .map(each -> new FileReference(
-                            "secret",
-                            each.secretName(),
-                            find(view.secrets(), each.secretId())
-                                    .map(Secret::spec)
-                                    .map(secret -> new Kept(secret.name(), secret.templating(), secret.data()))));
-            Stream<FileReference> configs = container.configs().stream()
-                    .map(each -> new FileReference(
-                            "config",
-                            each.configName(),
-                            find(view.configs(), each.configId())
-                                    .map(Config::spec)
-                                    .map(config -> new Kept(config.name(), config.templating(), config.data()))));
-            return Stream.concat(secrets, configs)
-                    .flatMap(requested -> refusal(requested, container).stream())
-                    .findFirst();
-        });
+        return spec.taskTemplate()
+                .containerSpec()
+                .flatMap(
+                        container -> findMissingFile(container, view).or(() -> findIncompleteTemplate(container, view)))
+                .map(Responses::invalid);
     }
 
-    private static <T extends Stored<T>> Optional<T> find(Table<T> table, String id) {
-        return id.isEmpty() ? Optional.empty() : table.find(new Id<>(id));
+    private static Optional<String> findMissingFile(ContainerSpec container, View view) {
+        Stream<String> secrets = container.secrets().stream()
+                .filter(reference -> !hasId(view.secretNamed(reference.secretName()), reference.secretId()))
+                .map(reference -> "secret not found: " + reference.secretName());
+        Stream<String> configs = container.configs().stream()
+                .filter(reference -> !hasId(view.configNamed(reference.configName()), reference.configId()))
+                .map(reference -> "config not found: " + reference.configName());
+        return Stream.concat(secrets, configs).findFirst();
     }
 
-    private static Optional<Response> refusal(FileReference requested, ContainerSpec container) {
-        Optional<Kept> file = requested.there().filter(kept -> kept.name().equals(requested.name()));
-        if (file.isEmpty()) {
-            return invalid("%s not found: %s".formatted(requested.kind(), requested.name()));
+    private static boolean hasId(Optional<? extends Stored<?>> file, String id) {
+        return file.isPresent() && file.get().id().value().equals(id);
+    }
+
+    /// Finds a template that inserts a file which the service lacks. Its tasks would get an incomplete file.
+    private static Optional<String> findIncompleteTemplate(ContainerSpec container, View view) {
+        Map<String, StoredFile> templates = new LinkedHashMap<>();
+        StoredFile.findAll(container, view).stream()
+                .filter(StoredFile::isTemplate)
+                .forEach(file -> templates.put(file.id(), file));
+        if (templates.isEmpty()) {
+            return Optional.empty();
         }
-        // Refuses templates that insert a file which the service does not have. Otherwise its tasks would get an
-        // incomplete file.
-        return file.filter(kept -> FileTemplate.isTemplate(kept.templating()))
-                .flatMap(kept -> FileTemplate.missing(kept.data(), container))
-                .flatMap(missing -> invalid("expanding %s failed: %s not found: add it to the service too"
-                        .formatted(requested.name(), missing.replace(" ", " target "))));
+        var values = new FileTemplate(TaskTemplate.ofAny(Map.of()), container, Map.of());
+        return templates.values().stream()
+                .flatMap(file -> view
+                        .footprints()
+                        .findOutline(file.object())
+                        .flatMap(values::findMissing)
+                        .map(missing -> "expanding %s failed: %s not found: add it to the service too"
+                                .formatted(file.name(), missing.replace(" ", " target ")))
+                        .stream())
+                .findFirst();
     }
 }

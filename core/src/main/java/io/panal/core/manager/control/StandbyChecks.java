@@ -46,19 +46,22 @@ final class StandbyChecks {
         revision.ifPresent(trial::put);
         trial.put(service);
         View view = trial.view();
-        for (VolumeUse use : uses(service)) {
+        // The volumes of one task are one group, so the answers for the first of them hold for all.
+        List<VolumeUse> uses = uses(service);
+        boolean isLost = uses.stream()
+                .flatMap(use -> view.volumeNamed(use.name()).flatMap(known -> StandbyGroup.of(known, view)).stream())
+                .limit(1)
+                .anyMatch(group -> group.isLost(view));
+        boolean hasPlace = false;
+        for (VolumeUse use : uses) {
             VolumeSettings asked = VolumeSettings.of(use.labels());
             VolumeSettings stored = VolumeSettings.of(view.volumeNamed(use.name())
                     .map(Volume::labels)
                     .orElseGet(() -> VolumeClaims.labels(use.name(), turn.view())));
-            boolean isLost = view.volumeNamed(use.name())
-                    .flatMap(known -> StandbyGroup.of(known, view))
-                    .filter(group -> group.isLost(view))
-                    .isPresent();
+            boolean needsPlace = !hasPlace && (stored.standbyInterval().isEmpty() || (isPlacedAnew && !isLost));
+            hasPlace |= needsPlace;
             Optional<String> reason = tooShort(use.name(), asked, stored, view)
-                    .or(() -> stored.standbyInterval().isEmpty() || (isPlacedAnew && !isLost)
-                            ? noPlace(use.name(), view, disks)
-                            : Optional.empty())
+                    .or(() -> needsPlace ? noPlace(use.name(), view, disks) : Optional.empty())
                     .or(() -> asked.takesOverByItself() && !stored.takesOverByItself()
                             ? fewManagers(view)
                             : Optional.empty());

@@ -20,6 +20,7 @@ final class AgentSession {
     private final ManagerEvent.SessionOpened opened;
     private Optional<Assignments> told = Optional.empty();
     private final TaskOrders tasks;
+    private final VolumeOrders volumes;
 
     /// The node gets no further orders before this time.
     private Instant restsUntil = Instant.EPOCH;
@@ -36,12 +37,17 @@ final class AgentSession {
     AgentSession(ManagerEvent.SessionOpened opened) {
         this.opened = opened;
         this.tasks = new TaskOrders(opened.node());
+        this.volumes = new VolumeOrders(opened.node());
     }
 
     /// The node's greeting with a later report.
     ManagerEvent.SessionOpened openedWith(Membership.Report report) {
         return new ManagerEvent.SessionOpened(
                 opened.node(), name(), opened.description(), opened.address(), Optional.of(report));
+    }
+
+    VolumeOrders volumes() {
+        return volumes;
     }
 
     TaskOrders tasks() {

@@ -10,9 +10,11 @@ import io.panal.core.manager.ManagerEvent.SessionOpened;
 import io.panal.core.manager.control.GuestControl;
 import io.panal.core.manager.endpoints.Endpoints;
 import io.panal.core.manager.endpoints.Touched;
+import io.panal.core.manager.turn.CpuClock;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
 import io.panal.core.manager.turn.Quarantine;
+import io.panal.core.manager.turn.TimeSlice;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
@@ -21,16 +23,20 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// Keeps the sessions of nodes: processes their heartbeats and reports, finds silent nodes, and sends each node
@@ -39,8 +45,13 @@ public final class Dispatcher {
     /// The objects whose change may affect the nodes' orders.
     ///
     /// @param nodes each with those of its tasks whose orders may have changed
+    /// @param volumes for some of these nodes, the volumes whose orders may have changed
     /// @param everyNode whether the change affects the orders of all nodes
-    public record Concern(Map<Id<Node>, List<Id<Task>>> nodes, Map<Id<Network>, Touched> networks, boolean everyNode) {}
+    public record Concern(
+            Map<Id<Node>, List<Id<Task>>> nodes,
+            Map<Id<Network>, Touched> networks,
+            Map<Id<Node>, Set<Id<Volume>>> volumes,
+            boolean everyNode) {}
 
     private static final String SILENT = "heartbeat failure";
     private static final String STOPPED = "its daemon was stopped";
@@ -52,9 +63,14 @@ public final class Dispatcher {
     /// Factor by which the time to reconnect may grow while nodes are still connecting.
     private static final int RECONNECTION_EXTENDED = 4;
 
+    private static final Duration SPACING_PER_ORDER = Duration.ofNanos(100_000);
+    private static final int SPACED_ORDERS_MAX = 3_000;
+
     private final Limits limits;
     private final Map<Id<Node>, AgentSession> sessions = new LinkedHashMap<>();
     private final OrderQueue queue = new OrderQueue();
+    /// The nodes whose orders were due in the last call of [#orders], which come first in the next.
+    private final LinkedHashSet<Id<Node>> postponed = new LinkedHashSet<>();
 
     /// Nodes with tasks that stop when other nodes have acknowledged their orders.
     private final NavigableSet<Id<Node>> awaiting = new TreeSet<>();
@@ -465,9 +481,10 @@ public final class Dispatcher {
     public void changed(Concern concern, View view) {
         stale(endpoints.changed(concern.networks(), view));
         concern.nodes()
-                .forEach(
-                        (node, tasks) -> Optional.ofNullable(sessions.get(node)).ifPresent(session -> {
+                .forEach((node, tasks) -> Optional.ofNullable(sessions.get(node))
+                        .ifPresent(session -> {
                             session.tasks().changed(tasks);
+                            session.volumes().invalidate(concern.volumes().getOrDefault(node, Set.of()));
                             stale(node, session);
                         }));
         if (concern.everyNode()) {
@@ -492,13 +509,16 @@ public final class Dispatcher {
     /// Marks all nodes, because it is unknown what has changed.
     public void forgetOrders() {
         endpoints.forget();
+        sessions.values().forEach(session -> session.volumes().invalidateAll());
         checklists.invalidate();
         sessions.values().forEach(session -> session.tasks().forget());
         sessions.forEach(this::stale);
     }
 
     /// Sends new orders to the nodes whose orders have changed in a committed state.
-    public List<ManagerEffect> orders(View view, Instant now) {
+    ///
+    /// After a node whose orders were costly, the other nodes get theirs at the next call.
+    public List<ManagerEffect> orders(View view, Instant now, CpuClock clock) {
         List<ManagerEffect> effects = new ArrayList<>(partings);
         partings.clear();
         if (queue.firstAt().filter(at -> !at.isAfter(now)).isEmpty()) {
@@ -506,7 +526,13 @@ public final class Dispatcher {
         }
         Departures departures = new Departures(view, endpoints, sessions, limits);
         Orders.Common common = Orders.Common.of(view, quarantine);
-        for (Id<Node> id : queue.take(now)) {
+        Set<Id<Node>> due = queue.take(now);
+        postponed.retainAll(due);
+        postponed.addAll(due);
+        Duration cost = Duration.ZERO;
+        while (!postponed.isEmpty() && cost.compareTo(TimeSlice.LENGTH) < 0) {
+            Id<Node> id = postponed.removeFirst();
+            Duration begin = clock.read();
             AgentSession session = sessions.get(id);
             if (session != null) {
                 try {
@@ -517,7 +543,9 @@ public final class Dispatcher {
                 }
                 queue.put(id, Optional.ofNullable(sessions.get(id)).flatMap(AgentSession::dueAt));
             }
+            cost = clock.read().minus(begin);
         }
+        postponed.forEach(id -> queue.put(id, Optional.of(now)));
         return effects;
     }
 
@@ -542,9 +570,23 @@ public final class Dispatcher {
             awaiting.add(id);
         }
         Optional<Assignments> next = session.tell(
-                Orders.of(node.get(), common, endpoints, session.tasks(), checklists.of(node.get(), view)),
+                Orders.of(
+                        node.get(),
+                        common,
+                        endpoints,
+                        session.tasks(),
+                        session.volumes(),
+                        checklists.of(node.get(), view)),
                 view.version());
-        next.ifPresent(_ -> session.rest(queue.sent(moment.now(), limits.orderSpacing(), sessions.size())));
+        next.ifPresent(orders -> session.rest(queue.sent(moment.now(), spacingAfter(orders), sessions.size())));
         return next.map(orders -> new ManagerEffect.Assign(id, session.name(), orders));
+    }
+
+    /// Returns the pause before a node's next orders. A node goes through all of its orders at each change, and its
+    /// leases would wait behind a backlog.
+    private Duration spacingAfter(Assignments orders) {
+        long count = Math.min(
+                SPACED_ORDERS_MAX, orders.tasks().size() + orders.volumes().size());
+        return Collections.max(List.of(limits.orderSpacing(), SPACING_PER_ORDER.multipliedBy(count)));
     }
 }

@@ -73,11 +73,17 @@ final class Orders {
         }
     }
 
-    static Assignments of(Node node, Common common, Endpoints endpoints, TaskOrders tasks, HostChecklist checklist) {
+    static Assignments of(
+            Node node,
+            Common common,
+            Endpoints endpoints,
+            TaskOrders tasks,
+            VolumeOrders volumes,
+            HostChecklist checklist) {
         return new Assignments(
                 0,
                 tasks.assignments(),
-                VolumeOrders.of(node.id(), common),
+                volumes.update(common),
                 endpoints.of(node, tasks.networks(), common.view()),
                 common.managers(),
                 common.heartbeat(),

@@ -15,40 +15,92 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
+import io.panal.core.store.Memo;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import io.panal.core.volume.Repositories;
 import io.panal.core.volume.SecretTags;
 import io.panal.core.volume.VolumeClaims;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Computes a node's orders about volumes from the state.
 final class VolumeOrders {
-    private VolumeOrders() {}
+    private final Id<Node> node;
+    private final NavigableMap<String, VolumeOrder> byKey = new TreeMap<>();
+    private final Map<Id<Volume>, List<VolumeOrder>> byVolume = new LinkedHashMap<>();
+    /// Volumes that have changed, and those in a transfer or backup, whose orders also depend on other objects.
+    private final Set<Id<Volume>> outdated = new LinkedHashSet<>();
 
-    /// The orders for volumes, in the order of their keys.
-    static List<VolumeOrder> of(Id<Node> node, Orders.Common common) {
+    private Optional<List<VolumeOrder>> orders = Optional.empty();
+
+    private record ImageOf(Id<Service> service) implements Memo.Key<TaskImage> {}
+
+    VolumeOrders(Id<Node> node) {
+        this.node = node;
+    }
+
+    /// Notes volumes that have changed, or whose services or whose owner's address have.
+    void invalidate(Collection<Id<Volume>> volumes) {
+        outdated.addAll(volumes);
+    }
+
+    void invalidateAll() {
+        orders = Optional.empty();
+    }
+
+    /// Returns the orders in the order of their keys. Computes only those again that may have changed.
+    List<VolumeOrder> update(Orders.Common common) {
         View view = common.view();
-        return view.volumesOn(node).stream()
-                .flatMap(volume -> Stream.of(
-                                custody(volume, node, common).stream(),
-                                reception(volume, node, common).stream(),
-                                standbys(volume, node, view))
-                        .flatMap(roles -> roles)
-                        .map(role -> new VolumeOrder(
-                                volume.id(),
-                                volume.name(),
-                                volume.labels(),
-                                volume.home().epoch(),
-                                role)))
-                .sorted(Comparator.comparing(VolumeOrder::key))
+        if (orders.isEmpty()) {
+            outdated.addAll(byVolume.keySet());
+            view.volumesOn(node).forEach(volume -> outdated.add(volume.id()));
+        } else if (outdated.isEmpty()) {
+            return orders.get();
+        }
+
+        outdated.forEach(id -> Objects.requireNonNullElse(byVolume.remove(id), List.<VolumeOrder>of())
+                .forEach(order -> byKey.remove(order.key())));
+        List<Volume> volumes = outdated.stream()
+                .flatMap(id -> view.volumes().find(id).stream())
+                .filter(volume -> volume.nodes().contains(node))
+                .toList();
+        outdated.clear();
+        for (Volume volume : volumes) {
+            List<VolumeOrder> next = compute(volume, node, common);
+            byVolume.put(volume.id(), next);
+            next.forEach(order -> byKey.put(order.key(), order));
+            if (volume.transfer().isPresent() || volume.backups().current().isPresent()) {
+                outdated.add(volume.id());
+            }
+        }
+        orders = Optional.of(List.copyOf(byKey.values()));
+        return orders.get();
+    }
+
+    private static List<VolumeOrder> compute(Volume volume, Id<Node> node, Orders.Common common) {
+        return Stream.of(
+                        custody(volume, node, common).stream(),
+                        reception(volume, node, common).stream(),
+                        standbys(volume, node, common.view()))
+                .flatMap(roles -> roles)
+                .map(role -> new VolumeOrder(
+                        volume.id(),
+                        volume.name(),
+                        volume.labels(),
+                        volume.home().epoch(),
+                        role))
                 .toList();
     }
 
@@ -257,7 +309,10 @@ final class VolumeOrders {
     private static List<TaskImage> images(Volume volume, View view) {
         return VolumeClaims.users(volume.name(), view).stream()
                 .filter(service -> service.spec().taskTemplate().containerSpec().isPresent())
-                .map(service -> TaskImage.of(service, view.revisions().require(service.revision())))
+                .map(service -> view.memo()
+                        .get(
+                                new ImageOf(service.id()),
+                                () -> TaskImage.of(service, view.revisions().require(service.revision()))))
                 .distinct()
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.panal.core.manager.orchestrator;
 
+import io.panal.core.access.StackMemory;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.turn.Turn;
@@ -160,7 +161,7 @@ public record HistoryWriter(String stack, Turn turn) {
     /// Keeps a removed object as long as a release needs it.
     public void pruned(Stored<?> object) {
         Id<Revision> id = history().idOfPruned(object.id().value());
-        if (history().releases().stream().flatMap(this::entriesOf).anyMatch(id::equals)) {
+        if (listEntries(history().releases(), true).contains(id)) {
             int _ = put(id, new StackRecord.Pruned(object), HISTORY_BYTES_MAX);
             trim();
         }
@@ -193,20 +194,25 @@ public record HistoryWriter(String stack, Turn turn) {
             releases.remove(good);
             releases.add(1, good);
         });
+        View view = history.view();
+        long heapBytesMax = view.inStack(Kind.USER, stack).isEmpty()
+                ? Long.MAX_VALUE
+                : StackMemory.of(view).historyBytes();
         Set<Id<Revision>> kept = new LinkedHashSet<>();
         long bytes = 0;
-        for (Id<Revision> id : releases.stream()
-                .limit(RELEASES_MAX)
-                .flatMap(this::entriesOf)
-                .distinct()
-                .toList()) {
-            bytes += history.view()
-                    .revisions()
-                    .find(id)
-                    .flatMap(Revision::history)
-                    .map(StackRecord.Sized::bytes)
-                    .orElse(0);
-            if (bytes <= HISTORY_BYTES_MAX) {
+        long heapBytes = 0;
+        boolean hasPruned = history.carriers().stream()
+                .anyMatch(carrier ->
+                        history.find(carrier.id(), StackRecord.Pruned.class).isPresent());
+        for (Id<Revision> id : listEntries(releases.stream().limit(RELEASES_MAX).toList(), hasPruned)) {
+            Optional<Revision> carrier = view.revisions().find(id);
+            if (carrier.isPresent()) {
+                bytes += carrier.flatMap(Revision::history)
+                        .map(StackRecord.Sized::bytes)
+                        .orElse(0);
+                heapBytes += view.footprints().of(carrier.get()).historyBytes();
+            }
+            if (bytes <= HISTORY_BYTES_MAX && heapBytes <= heapBytesMax) {
                 kept.add(id);
             }
         }
@@ -217,16 +223,27 @@ public record HistoryWriter(String stack, Turn turn) {
         }
     }
 
-    private Stream<Id<Revision>> entriesOf(StackRelease release) {
+    /// Returns the ids of the entries that the releases need, in their order. Reads each shared member once.
+    ///
+    /// @param includesPruned whether to include the ids that removed secrets, configs and networks would have
+    private Set<Id<Revision>> listEntries(List<StackRelease> releases, boolean includesPruned) {
         StackHistory history = history();
-        return Stream.of(
-                        Stream.of(history.idOf(release.number())),
-                        release.services().values().stream(),
-                        history.members(release).stream()
-                                .flatMap(member -> member.needs().stream())
-                                .map(Need::id)
-                                .distinct()
-                                .map(history::idOfPruned))
-                .flatMap(ids -> ids);
+        Set<Id<Revision>> entries = new LinkedHashSet<>();
+        Set<String> needed = new LinkedHashSet<>();
+        for (StackRelease release : releases) {
+            entries.add(history.idOf(release.number()));
+            List<Id<Revision>> members =
+                    release.services().values().stream().filter(entries::add).toList();
+            if (includesPruned) {
+                members.stream()
+                        .flatMap(id -> history.find(id, Member.class).stream())
+                        .flatMap(member -> member.needs().stream())
+                        .map(Need::id)
+                        .filter(needed::add)
+                        .map(history::idOfPruned)
+                        .forEach(entries::add);
+            }
+        }
+        return entries;
     }
 }

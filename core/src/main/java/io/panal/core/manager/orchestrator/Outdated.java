@@ -16,8 +16,10 @@ import io.panal.core.text.ImageNames;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -26,13 +28,18 @@ public final class Outdated {
     private final View view;
     private final Service service;
     private final Revision current;
-    private final List<Constraint> constraints;
+    /// Whether each earlier revision equals the present one but for its placement. Many tasks have the same.
+    private final Map<Id<Revision>, Boolean> sameSpecs = new TreeMap<>();
+
     private final List<Id<Network>> networks;
     /// Tasks that ran before an update that they are to follow (`depends_on` with `restart`).
     private final Optional<Instant> renewed;
 
     /// Tasks that a rebalance replaces.
     private final Set<Id<Task>> leaving;
+
+    /// Parsed at the first use, because most examinations need none.
+    private Optional<List<Constraint>> constraints = Optional.empty();
 
     public Outdated(View view, Service service) {
         this(view, service, Collections.emptyNavigableSet());
@@ -43,7 +50,7 @@ public final class Outdated {
         this.view = view;
         this.service = service;
         this.current = view.revisions().require(service.revision());
-        this.constraints = Constraint.of(current.spec());
+
         this.networks = Attachments.desiredBy(service, view);
         this.renewed = Dependencies.renewed(service, view);
     }
@@ -66,7 +73,9 @@ public final class Outdated {
         }
         boolean differs = view.revisions()
                 .find(task.origin().revision())
-                .filter(revision -> (withoutPlacement(revision.spec()).equals(withoutPlacement(current.spec()))
+                .filter(revision -> (sameSpecs.computeIfAbsent(
+                                        revision.id(),
+                                        _ -> withoutPlacement(revision.spec()).equals(withoutPlacement(current.spec())))
                                 || isOnlyPinned(task, revision))
                         && revision.hostPorts().equals(current.hostPorts())
                         && revision.extensions().equals(current.extensions()))
@@ -75,7 +84,8 @@ public final class Outdated {
             return true;
         }
         Optional<Node> node = task.nodeId().flatMap(at -> view.nodes().find(at));
-        return node.isEmpty() || !Constraint.allMatch(constraints, node.get());
+        constraints = constraints.or(() -> Optional.of(Constraint.of(current.spec())));
+        return node.isEmpty() || !Constraint.allMatch(constraints.orElseThrow(), node.get());
     }
 
     /// Whether the service has only got the digest of the image that this task runs by its tag.

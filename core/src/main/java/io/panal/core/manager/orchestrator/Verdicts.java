@@ -1,6 +1,7 @@
 package io.panal.core.manager.orchestrator;
 
 import io.panal.core.access.Stacks;
+import io.panal.core.manager.turn.DeferredWork;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Revision;
@@ -12,6 +13,7 @@ import io.panal.core.model.StackRecord.StackRelease;
 import io.panal.core.model.StackRecord.Verdict;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.store.Kind;
 import io.panal.core.store.StackHistory;
 import io.panal.core.store.View;
 import java.time.Duration;
@@ -37,6 +39,8 @@ public final class Verdicts {
     private static final Judgement SUCCESS = new Judgement(Verdict.SUCCEEDED, "", "", false);
 
     private Instant due = Instant.EPOCH;
+    /// The releases of deployers' stacks whose poll is due.
+    private final DeferredWork<Id<Revision>> deferred = new DeferredWork<>();
 
     /// Verdicts that judge a release only when one of its updates ends.
     public static Verdicts withoutPolling() {
@@ -46,7 +50,9 @@ public final class Verdicts {
     }
 
     public Optional<Instant> wakeAt(View view) {
-        return view.openReleases().isEmpty() ? Optional.empty() : Optional.of(due);
+        return view.openReleases().isEmpty()
+                ? Optional.empty()
+                : Optional.of(due.isBefore(deferred.wakeAt()) ? due : deferred.wakeAt());
     }
 
     /// @param examined the services of this turn. The next turn may overwrite the reason of a rollback
@@ -68,12 +74,24 @@ public final class Verdicts {
             StackRelease release = carrier.release().orElseThrow();
             String stack = release.origin().stack();
             if ((isDue && !turn.isFull()) || ended.contains(stack)) {
-                judge(release, view, turn);
+                if (ended.contains(stack) || view.inStack(Kind.USER, stack).isEmpty()) {
+                    judge(release, view, turn);
+                } else {
+                    deferred.add(stack, carrier.id());
+                }
                 tasks += view.servicesOfStack(stack).stream()
                         .mapToLong(service -> view.countOf(service.id()).live())
                         .sum();
             }
         }
+        deferred.run(
+                turn,
+                carrier -> turn.view()
+                        .revisions()
+                        .find(carrier)
+                        .flatMap(Revision::release)
+                        .filter(release -> release.judgement().isOpen())
+                        .ifPresent(release -> judge(release, turn.view(), turn)));
         if (isDue) {
             due = turn.now().plus(POLL_INTERVAL.multipliedBy(1 + tasks / TASKS_PER_INTERVAL));
         }

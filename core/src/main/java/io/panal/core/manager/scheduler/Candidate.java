@@ -75,7 +75,7 @@ final class Candidate {
         if (need.maxReplicas() > 0 && replicas >= need.maxReplicas()) {
             return Optional.of(Refusal.MAX_REPLICAS);
         }
-        return Optional.empty();
+        return need.orderBudget().test(node) ? Optional.empty() : Optional.of(Refusal.DAEMON_MEMORY);
     }
 
     /// A task without reservations fits even on a node whose resources are all reserved.

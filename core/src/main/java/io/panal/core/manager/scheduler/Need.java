@@ -6,20 +6,38 @@ import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.store.Reservation;
+import io.panal.core.store.View;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// The requirements of a revision's tasks for their node.
 ///
 /// @param maxReplicas the most tasks of the service on one node; 0 for no limit
-record Need(Revision revision, Reservation reserved, List<Constraint> constraints, long maxReplicas) {
-
+/// @param orderBudget accepts the nodes whose orders have room for such tasks
+record Need(
+        Revision revision,
+        Reservation reserved,
+        List<Constraint> constraints,
+        long maxReplicas,
+        Predicate<Node> orderBudget) {
+    /// Returns the requirements that the revision itself states.
     static Need of(Revision revision) {
+        return of(revision, _ -> true);
+    }
+
+    /// Returns these together with the [OrderBudget], for the assignment of tasks.
+    static Need forScheduling(Revision revision, View view) {
+        return of(revision, OrderBudget.of(revision, view));
+    }
+
+    private static Need of(Revision revision, Predicate<Node> orderBudget) {
         TaskSpec spec = revision.spec();
         return new Need(
                 revision,
                 Reservation.of(revision),
                 Constraint.of(spec),
-                spec.placement().map(TaskSpec.Placement::maxReplicas).orElse(0L));
+                spec.placement().map(TaskSpec.Placement::maxReplicas).orElse(0L),
+                orderBudget);
     }
 
     Id<Service> service() {

@@ -74,6 +74,7 @@ public final class NodeSuitability {
             case CONSTRAINTS ->
                 "let a second node meet its constraints, as with `docker node update --label-add KEY=VALUE NODE`";
             case HOST_PORT -> "add a node, or publish the port with `mode: ingress`";
+            case DAEMON_MEMORY -> "add a node, or give the daemons a larger PANAL_DAEMON_HEAP";
             case MAX_REPLICAS ->
                 "add a node, or run `docker service update --replicas-max-per-node %d %s`"
                         .formatted(need.maxReplicas() + 1, service);
@@ -92,7 +93,8 @@ public final class NodeSuitability {
             case NOT_AVAILABLE -> unavailable(node);
             case RESOURCES, HOST_PORT ->
                 "has no room for the task (%s)".formatted(suitability.told(refusal, node, candidate));
-            case PLUGIN, CONSTRAINTS, PLATFORM, MAX_REPLICAS -> suitability.told(refusal, node, candidate);
+            case PLUGIN, CONSTRAINTS, PLATFORM, MAX_REPLICAS, DAEMON_MEMORY ->
+                suitability.told(refusal, node, candidate);
         });
     }
 
@@ -174,6 +176,7 @@ public final class NodeSuitability {
             case CONSTRAINTS -> constraint(node);
             case PLATFORM -> platform(node);
             case HOST_PORT -> port(node);
+            case DAEMON_MEMORY -> "has no daemon memory for more secrets, configs and specs";
             case MAX_REPLICAS ->
                 "has %d of the service's tasks, and the limit for a node is %d"
                         .formatted(candidate.replicas(), need.maxReplicas());

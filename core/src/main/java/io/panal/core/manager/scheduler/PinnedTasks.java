@@ -13,9 +13,10 @@ import io.panal.core.volume.UncarriedVolumes;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWaits;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -31,7 +32,7 @@ final class PinnedTasks {
 
     /// The names of the volumes that decide a task's node; empty if it may run anywhere.
     List<String> names(Task task, View view) {
-        List<String> names = new ArrayList<>();
+        Set<String> names = new LinkedHashSet<>();
         for (VolumeUse use : VolumeClaims.desired(task, view)) {
             if (!names.contains(use.name())
                     && (!unclaimed.isShared(use.name(), view)
@@ -39,18 +40,16 @@ final class PinnedTasks {
                 names.add(use.name());
             }
         }
-        return names;
+        return List.copyOf(names);
     }
 
     /// Whether the task's volumes are new and its slot's alone, so that it can be placed as one without volumes.
     boolean isUnbound(Task task, List<String> names, View view) {
-        var alone =
-                List.of(new Mounts.User(task.serviceId(), List.of(task.origin().slot())));
         for (String name : names) {
             if (view.volumeNamed(name).isPresent()
                     || unclaimed.isKnown(name)
                     || !unclaimed.inDocker(name, view).isEmpty()
-                    || !view.mounts().usersOf(name).equals(alone)) {
+                    || !isOnlyUser(task, view.mounts().usersOf(name))) {
                 return false;
             }
         }
@@ -59,6 +58,12 @@ final class PinnedTasks {
                         .revision()
                         .equals(task.origin().revision())
                 && view.tasksIn(task.serviceId(), task.origin().slot(), "").size() == 1;
+    }
+
+    private static boolean isOnlyUser(Task task, List<Mounts.User> users) {
+        return users.size() == 1
+                && users.getFirst().service().equals(task.serviceId())
+                && users.getFirst().slots().equals(List.of(task.origin().slot()));
     }
 
     /// Pins the volumes of such a task. Does not read the draft, which would store each change by itself.
@@ -182,8 +187,8 @@ final class PinnedTasks {
 
     /// A volume whose files are on another node stays there, so that the task does not start with an empty one.
     private void pin(List<String> names, Node node) {
+        View view = turn.view();
         for (String name : names) {
-            View view = turn.view();
             Volume volume = view.volumeNamed(name)
                     .orElseGet(() -> Volume.named(turn.newId(), name, VolumeClaims.labels(name, view)));
             if (volume.owner().isEmpty() && volume.transfer().isEmpty()) {

@@ -14,7 +14,8 @@ enum Refusal {
     CONSTRAINTS("scheduling constraints not satisfied on %d %s"),
     PLATFORM("unsupported platform on %d %s"),
     HOST_PORT("host-mode port already in use on %d %s"),
-    MAX_REPLICAS("max replicas per node limit exceed");
+    MAX_REPLICAS("max replicas per node limit exceed"),
+    DAEMON_MEMORY("no daemon memory for more secrets, configs and specs on %d %s");
 
     private final String words;
 

@@ -54,8 +54,8 @@ public final class Scheduler {
 
     /// Whether a task that has found no node would find one now, or be refused for other reasons.
     public static boolean respondsOtherwise(Task refused, View view) {
-        NavigableMap<Refusal, Integer> counts =
-                refusals(Need.of(view.revisionOf(refused)), view.nodes().all(), view);
+        NavigableMap<Refusal, Integer> counts = refusals(
+                Need.forScheduling(view.revisionOf(refused), view), view.nodes().all(), view);
         return counts.values().stream().mapToInt(Integer::intValue).sum()
                         < view.nodes().size()
                 || !Refusal.explained(counts).equals(refused.status().err());
@@ -63,7 +63,7 @@ public final class Scheduler {
 
     /// Whether one of the nodes accepts a task of the revision.
     public static boolean fitsOn(Collection<Node> nodes, Revision revision, View view) {
-        Need need = Need.of(revision);
+        Need need = Need.forScheduling(revision, view);
         return nodes.stream()
                 .anyMatch(node -> Candidate.of(node, need, view).refusal(need).isEmpty());
     }
@@ -71,7 +71,7 @@ public final class Scheduler {
     private void schedule(NavigableMap<Id<Revision>, List<Task>> waiting) {
         for (var group : waiting.entrySet()) {
             turn.worksFor(new Turn.Suspect.OfService(group.getValue().getFirst().serviceId()));
-            Need need = Need.of(turn.view().revisions().require(group.getKey()));
+            Need need = Need.forScheduling(turn.view().revisions().require(group.getKey()), turn.view());
             group.getValue().stream()
                     .filter(task -> task.nodeId().isPresent())
                     .forEach(task -> confirm(task, task.nodeId(), need));

@@ -53,6 +53,24 @@ public final class Agenda {
     private final NavigableSet<Alarm> alarms = new TreeSet<>();
     private final TreeMap<Id<Service>, Instant> times = new TreeMap<>();
 
+    private final DeferredWork<Id<Service>> examinations = new DeferredWork<>();
+    private final DeferredWork<Id<Service>> placements = new DeferredWork<>();
+
+    /// Returns the deployers' services that wait for their examination.
+    public DeferredWork<Id<Service>> examinations() {
+        return examinations;
+    }
+
+    /// Returns the deployers' services whose tasks wait for the scheduler.
+    public DeferredWork<Id<Service>> placements() {
+        return placements;
+    }
+
+    /// Returns when the next slice of either is due; [Instant#MAX] if none waits.
+    public Instant deployerWorkAt() {
+        return examinations.wakeAt().isBefore(placements.wakeAt()) ? examinations.wakeAt() : placements.wakeAt();
+    }
+
     /// Examines the whole service in this turn.
     public void wake(Id<Service> service) {
         note(service);
@@ -124,8 +142,12 @@ public final class Agenda {
     }
 
     public Optional<Look> next() {
-        return Optional.ofNullable(awake.pollFirst())
-                .map(id -> Optional.ofNullable(looks.remove(id)).orElseGet(() -> new Look(id, false)));
+        return Optional.ofNullable(awake.pollFirst()).map(this::take);
+    }
+
+    /// Removes and returns what was noted for a service's next examination.
+    public Look take(Id<Service> service) {
+        return Optional.ofNullable(looks.remove(service)).orElseGet(() -> new Look(service, false));
     }
 
     public Optional<Instant> wakeAt() {

@@ -7,16 +7,21 @@ import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
 import io.panal.core.store.Change;
 import io.panal.core.store.Draft;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import io.panal.core.traffic.ErrorGate;
 import io.panal.core.volume.UnclaimedVolumes;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// One turn of the leader: all steps share its time and its draft of the next state.
@@ -26,7 +31,12 @@ public final class Turn {
     private final Names names;
     private final Limits limits;
     private final TurnDecisions decisions = new TurnDecisions();
+    private final List<TimeSlice> slices = new ArrayList<>();
+    private boolean isAwaited;
     private int weight;
+    private CpuClock cpuClock = CpuClock.STOPPED;
+    private Optional<Id<Service>> waitingService = Optional.empty();
+    private Set<Id<Service>> deferredServices = Set.of();
     private boolean postponed;
     private Collection<Id<Revision>> retried = List.of();
 
@@ -65,6 +75,14 @@ public final class Turn {
         return new Turn(view(), moment, names, limits, quarantine, errorGate);
     }
 
+    /// Takes over all that a [#trial] has done. This turn must not have changed since the trial began.
+    public void adopt(Turn trial) {
+        draft.adopt(trial.draft);
+        trial.decisions().forEach(decisions::add);
+        weight += trial.weight;
+        postponed |= trial.postponed;
+    }
+
     /// The state with all changes so far.
     public View view() {
         return draft.view();
@@ -77,7 +95,63 @@ public final class Turn {
 
     /// The tasks for which this turn seeks addresses and nodes, in the order of their ids.
     public Collection<Task> waiting() {
-        return view().tasksWaiting(retried);
+        if (waitingService.isPresent()) {
+            return view().tasksOf(waitingService.get()).stream()
+                    .filter(task -> task.isDesired() && task.status().state().compareTo(TaskState.ASSIGNED) < 0)
+                    .sorted(Comparator.comparing(Task::id))
+                    .toList();
+        }
+        Collection<Task> all = view().tasksWaiting(retried);
+        return deferredServices.isEmpty()
+                ? all
+                : all.stream()
+                        .filter(task -> !deferredServices.contains(task.serviceId()))
+                        .toList();
+    }
+
+    /// Leaves the tasks of these services out of [#waiting].
+    public void deferTasksOf(Set<Id<Service>> services) {
+        deferredServices = services;
+    }
+
+    /// Runs some steps for which [#waiting] has only the tasks of one service.
+    public void runForTasksOf(Id<Service> service, Runnable steps) {
+        waitingService = Optional.of(service);
+        steps.run();
+        waitingService = Optional.empty();
+    }
+
+    public void useCpuClock(CpuClock clock) {
+        cpuClock = clock;
+    }
+
+    /// Starts a step's slice for the work of deployers.
+    public TimeSlice newSlice() {
+        slices.add(new TimeSlice(cpuClock));
+        return slices.getLast();
+    }
+
+    /// Returns whether a step has used up its slice in this turn.
+    public boolean hasSpentSlice() {
+        return slices.stream().anyMatch(TimeSlice::isOver);
+    }
+
+    /// Notes that an administrator or a node waits for this turn. That is of no effect if work takes no time.
+    public void markAwaited() {
+        isAwaited = !cpuClock.equals(CpuClock.STOPPED);
+    }
+
+    public boolean isAwaited() {
+        return isAwaited;
+    }
+
+    /// Returns whether the slices of this turn have together taken so long that no other may follow.
+    public boolean hasRunLong() {
+        return slices.stream()
+                        .map(TimeSlice::spent)
+                        .reduce(Duration.ZERO, Duration::plus)
+                        .compareTo(TimeSlice.TURN_MAX)
+                >= 0;
     }
 
     /// Each step asks this before it works for a service, and passes over one that is set aside.

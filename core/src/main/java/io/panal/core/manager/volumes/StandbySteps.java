@@ -41,9 +41,15 @@ final class StandbySteps {
     /// The origins of the groups whose round is due, or runs under a disruption budget.
     private final NavigableSet<String> asking = new TreeSet<>();
 
+    /// The volumes whose standbys [#examineNoted] has yet to examine.
+    private final NavigableSet<String> noted = new TreeSet<>();
+
     private record Look(Instant at, String volume) {}
 
     Instant wakeAt() {
+        if (!noted.isEmpty()) {
+            return Instant.EPOCH;
+        }
         return byTime.isEmpty() ? Instant.MAX : byTime.first().at();
     }
 
@@ -63,8 +69,24 @@ final class StandbySteps {
         byTime.add(new Look(at, name));
     }
 
-    void examine(Volume volume, Turn turn, UnclaimedVolumes disks) {
+    void note(String volume) {
+        noted.add(volume);
+    }
+
+    /// Examines the standbys of the noted volumes, once for each group.
+    void examineNoted(Turn turn, UnclaimedVolumes disks) {
+        while (!noted.isEmpty() && !turn.isFull()) {
+            String name = noted.removeFirst();
+            turn.worksForAll();
+            if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.attends(user.service()))) {
+                turn.view().volumeNamed(name).ifPresent(volume -> examine(volume, turn, disks));
+            }
+        }
+    }
+
+    private void examine(Volume volume, Turn turn, UnclaimedVolumes disks) {
         Optional<StandbyGroup> found = StandbyGroup.of(volume, turn.view());
+        found.ifPresent(group -> group.volumes().forEach(member -> noted.remove(member.name())));
         if (found.isEmpty()) {
             // While the owner is lost, the standby may be the only copy.
             if (VolumeWaits.unreachable(volume, turn.view()).isEmpty()) {
@@ -273,6 +295,7 @@ final class StandbySteps {
         for (Volume volume : volumes) {
             if (!view.volumes().require(volume.id()).standbys().equals(volume.standbys())) {
                 turn.put(volume);
+                turn.weigh(VolumeSteps.CHANGE_BYTES);
             }
         }
     }

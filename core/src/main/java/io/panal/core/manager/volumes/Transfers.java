@@ -24,6 +24,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Begins moves and restores, and takes them from phase to phase.
@@ -49,8 +52,7 @@ public final class Transfers {
         return VolumeWaits.unreachable(volume, view)
                 .or(() -> unfinished(volume))
                 .or(() -> VolumeClaims.mounting(volume, view).stream()
-                        .filter(task ->
-                                task.isDesired() && !VolumeClaims.of(task, view).contains(volume))
+                        .filter(task -> task.isDesired() && !VolumeClaims.claims(task, volume, view))
                         .findFirst()
                         .map(task ->
                                 "service %s mounts volume %s on %s, and would not follow it: it is global, has several replicas, or has switched pinning off; stop that service first"
@@ -326,7 +328,7 @@ public final class Transfers {
     static boolean isStopped(Volume volume, View view) {
         return !isUp(volume.owner(), view)
                 || VolumeClaims.mounting(volume, view).stream()
-                        .noneMatch(task -> VolumeClaims.of(task, view).contains(volume));
+                        .noneMatch(task -> VolumeClaims.claims(task, volume, view));
     }
 
     private static void stopped(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
@@ -369,10 +371,16 @@ public final class Transfers {
             return Optional.empty();
         }
         Node target = view.nodes().require(transfer.target());
+        Set<Id<Volume>> moving = volumes.stream().map(Volume::id).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> checked = new TreeSet<>();
         for (Volume volume : volumes) {
+            if (checked.contains(volume.name())) {
+                continue;
+            }
             VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
+            checked.addAll(group.names());
             Optional<String> reason = away(group, target.id(), view).stream()
-                    .filter(other -> !volumes.contains(other))
+                    .filter(other -> !moving.contains(other.id()))
                     .findFirst()
                     // The viewers of this volume may not see another stack's names.
                     .map(other -> Stacks.of(other, view).equals(Stacks.of(volume, view))

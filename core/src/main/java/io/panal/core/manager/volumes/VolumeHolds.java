@@ -99,12 +99,12 @@ public final class VolumeHolds {
                     ? Instant.EPOCH
                     : latest;
         }
-        return view.services().all().stream()
+        return view.servicesOfStack(service.spec().labels().getOrDefault(Deployment.STACK, "")).stream()
                 .filter(other ->
                         other.deployment().filter(deployment.get()::isSameAs).isPresent())
                 .map(other -> createdAt(other, now).plus(NEXT_SERVICE_WAIT))
                 .max(Comparator.naturalOrder())
-                .orElseThrow();
+                .orElseGet(() -> createdAt(service, now).plus(NEXT_SERVICE_WAIT));
     }
 
     /// A service that this turn has created has no stamp yet.

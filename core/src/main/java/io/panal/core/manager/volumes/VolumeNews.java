@@ -40,6 +40,7 @@ public final class VolumeNews {
                         if (!next.equals(volume)) {
                             changed.put(next.id(), next);
                             turn.put(next);
+                            turn.weigh(VolumeSteps.CHANGE_BYTES);
                         }
                     });
         }

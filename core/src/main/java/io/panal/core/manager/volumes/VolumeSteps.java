@@ -3,8 +3,11 @@ package io.panal.core.manager.volumes;
 import io.panal.core.manager.allocator.SlotAddresses;
 import io.panal.core.manager.scheduler.CopyNodes;
 import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.manager.turn.DeferredWork;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -15,6 +18,7 @@ import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
+import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
@@ -26,14 +30,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// The part of a turn that concerns volumes. It examines those that the turn's changes affect, those in transfer,
 /// and once a minute all.
 public final class VolumeSteps {
+    /// What a volume's change weighs in a batch beside its count: it takes about five times the work of a task's.
+    static final int CHANGE_BYTES = 4 << 10;
+
     private final NavigableSet<String> open = new TreeSet<>();
     /// Volumes whose backup or move depends on a disruption budget.
     private final NavigableSet<String> disrupting = new TreeSet<>();
+
+    /// The volumes of deployers that wait for their examination, and their moves that wait for their next step.
+    private final DeferredWork<String> deferred = new DeferredWork<>();
+    private final DeferredWork<String> deferredTransfers = new DeferredWork<>();
 
     private final StandbySteps standbys = new StandbySteps();
 
@@ -57,7 +69,12 @@ public final class VolumeSteps {
         if (!open.isEmpty()) {
             return Instant.EPOCH;
         }
-        return Collections.min(List.of(sweepAt, standbys.wakeAt(), disrupting.isEmpty() ? sweepAt : budgetsAt));
+        return Collections.min(List.of(
+                sweepAt,
+                deferred.wakeAt(),
+                deferredTransfers.wakeAt(),
+                standbys.wakeAt(),
+                disrupting.isEmpty() ? sweepAt : budgetsAt));
     }
 
     /// Runs before the services are examined, so that a task on a drained node runs on while its volume is copied.
@@ -69,6 +86,9 @@ public final class VolumeSteps {
         }
         open.addAll(standbys.due(turn.now()));
         if (open.isEmpty()
+                && standbys.wakeAt().isAfter(turn.now())
+                && deferred.isEmpty()
+                && deferredTransfers.isEmpty()
                 && turn.view().volumes().size() == 0
                 && turn.view().volumesMounted().findAny().isEmpty()) {
             return;
@@ -76,35 +96,113 @@ public final class VolumeSteps {
         for (Change change : turn.draft().changes()) {
             note(change, turn);
         }
-        for (String transfer : turn.view().transfers().toList()) {
-            if (!turn.isFull()) {
-                List<String> names = turn.view().volumesIn(transfer).stream()
-                        .map(Volume::name)
-                        .toList();
-                Transfers.advance(transfer, turn);
-                if (turn.view().volumesIn(transfer).isEmpty()) {
-                    // A drain may find another target before the services stop its tasks.
-                    open.addAll(names);
-                }
-            }
-        }
-        while (!open.isEmpty() && !turn.isFull()) {
-            String name = open.removeFirst();
-            turn.worksForAll();
-            if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.attends(user.service()))) {
-                examine(name, turn, unclaimed);
-                budgetsAt = Instant.EPOCH;
-            }
-            if (isDisrupting(name, turn.view())) {
-                disrupting.add(name);
-            }
-        }
+        advanceTransfers(turn);
+        examineOpen(turn, unclaimed);
         // A schedule also begins the backups of other volumes than the examined one.
         for (Change change : turn.draft().changes()) {
             if (change instanceof Change.Put(Volume volume) && isDisrupting(volume.name(), turn.view())) {
                 disrupting.add(volume.name());
             }
         }
+    }
+
+    private void advanceTransfers(Turn turn) {
+        boolean mayHaveNews = !turn.draft().isEmpty() || deferredTransfers.isEmpty();
+        for (String transfer : turn.view().transfers().toList()) {
+            Optional<String> stack = turn.view().volumesIn(transfer).stream()
+                    .findFirst()
+                    .flatMap(volume -> findDeployersStack(volume.name(), turn.view()));
+            if (stack.isEmpty() && !turn.isFull()) {
+                advanceTransfer(transfer, turn);
+            } else if (stack.isPresent() && mayHaveNews) {
+                deferredTransfers.add(stack.get(), transfer);
+            }
+        }
+        deferredTransfers.run(turn, transfer -> advanceTransfer(transfer, turn));
+    }
+
+    private void advanceTransfer(String transfer, Turn turn) {
+        List<String> names =
+                turn.view().volumesIn(transfer).stream().map(Volume::name).toList();
+        if (!names.isEmpty()) {
+            Transfers.advance(transfer, turn);
+        }
+        if (turn.view().volumesIn(transfer).isEmpty()) {
+            // A drain may find another target before the services stop its tasks.
+            open.addAll(names);
+        }
+    }
+
+    private void examineOpen(Turn turn, UnclaimedVolumes unclaimed) {
+
+        while (!open.isEmpty() && !turn.isFull()) {
+            String name = open.removeFirst();
+            if (!deferred.contains(name)) {
+                findDeployersStack(name, turn.view())
+                        .ifPresentOrElse(stack -> deferred.add(stack, name), () -> attend(name, turn, unclaimed));
+            }
+        }
+        standbys.examineNoted(turn, unclaimed);
+        deferred.run(turn, name -> attendGroup(name, turn, unclaimed));
+    }
+
+    /// Examines a deployer's volume with the waiting volumes of its group, so that their standby is examined once.
+    private void attendGroup(String name, Turn turn, UnclaimedVolumes unclaimed) {
+        attend(name, turn, unclaimed);
+        for (String other : findGroup(name, turn.view())) {
+            if (!turn.isFull() && deferred.remove(other)) {
+                attend(other, turn, unclaimed);
+            }
+        }
+        standbys.examineNoted(turn, unclaimed);
+    }
+
+    private static Set<String> findGroup(String name, View view) {
+        return view.volumeNamed(name)
+                .flatMap(volume -> StandbyGroup.of(volume, view))
+                .<Set<String>>map(group -> group.group().names())
+                .orElse(Set.of());
+    }
+
+    private void attend(String name, Turn turn, UnclaimedVolumes unclaimed) {
+        turn.worksForAll();
+        if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.attends(user.service()))) {
+            examine(name, turn, unclaimed);
+            budgetsAt = Instant.EPOCH;
+        }
+        if (isDisrupting(name, turn.view())) {
+            disrupting.add(name);
+        }
+    }
+
+    /// Returns the stack of a volume, or of its first mount, if a deployer may change that stack.
+    private static Optional<String> findDeployersStack(String name, View view) {
+        if (view.users().size() == 0) {
+            return Optional.empty();
+        }
+        return view.volumeNamed(name)
+                .map(Volume::labels)
+                .or(() -> view.mounts().usersOf(name).stream()
+                        .findFirst()
+                        .map(user -> user.uses().getFirst().labels()))
+                .map(labels -> labels.get(Deployment.STACK))
+                .filter(stack -> !view.inStack(Kind.USER, stack).isEmpty());
+    }
+
+    /// Returns whether a volume of the service is on a drained node and has not been examined since. The service's
+    /// examination must wait for that, or it would stop a task that should run on while the volume is copied.
+    public boolean awaitsEvacuation(Id<Service> service, View view) {
+        return !deferred.isEmpty()
+                && view.mounts()
+                        .namesOf(service)
+                        .filter(deferred::contains)
+                        .flatMap(name -> view
+                                .volumeNamed(name)
+                                .filter(volume -> volume.transfer().isEmpty())
+                                .flatMap(Volume::owner)
+                                .flatMap(view.nodes()::find)
+                                .stream())
+                        .anyMatch(node -> node.spec().availability() == Node.Availability.DRAIN);
     }
 
     private static boolean isDisrupting(String name, View view) {
@@ -258,7 +356,7 @@ public final class VolumeSteps {
         Failbacks.reconcile(next, turn);
         Transfers.evacuate(turn.view().volumes().require(next.id()), turn);
         if (next.transfers().standbys().isPresent() || next.labels().containsKey(Label.VOLUME_STANDBY.key())) {
-            standbys.examine(turn.view().volumes().require(next.id()), turn, unclaimed);
+            standbys.note(name);
         }
     }
 

@@ -1,10 +1,9 @@
-package io.panal.core.agent;
+package io.panal.core.model;
 
-import io.panal.core.model.ContainerSpec;
-import io.panal.core.model.TaskTemplate;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +33,8 @@ public final class FileTemplate {
 
     /// In base 64 until they are inserted: a task may have one file at many targets.
     private final Map<String, String> values = new TreeMap<>();
+    /// The sizes of the values that [#measure] has looked up, by their placeholders.
+    private final Map<String, Integer> valueBytes = new LinkedHashMap<>();
 
     /// @param files secrets and configs by id, base 64
     public FileTemplate(TaskTemplate task, ContainerSpec container, Map<String, String> files) {
@@ -94,19 +95,29 @@ public final class FileTemplate {
                 : unknown.stream().findFirst().or(() -> Optional.of("{{ without its }}"));
     }
 
-    /// The first secret or config that a file inserts and the service does not have, as `secret db`.
-    ///
-    /// @param data base 64
-    public static Optional<String> missing(String data, ContainerSpec container) {
-        var template = new FileTemplate(TaskTemplate.ofAny(Map.of()), container, Map.of());
-        List<String> missing = new ArrayList<>();
-        Optional<String> _ = template.task.expand(text(data), Long.MAX_VALUE, placeholder -> {
-            function(placeholder)
-                    .filter(name -> !name.startsWith("env ") && !template.values.containsKey(name))
-                    .ifPresent(missing::add);
-            return Optional.of("");
-        });
-        return missing.stream().findFirst();
+    /// Returns the length in base 64 that [#filled] would give, or slightly more.
+    public long measure(TemplateOutline outline) {
+        long bytes = outline.textBytes();
+        for (var placeholder : outline.placeholders().entrySet()) {
+            bytes += (long) placeholder.getValue()
+                    * valueBytes.computeIfAbsent(placeholder.getKey(), this::measureValue);
+        }
+        return 4 * Math.ceilDiv(bytes, 3);
+    }
+
+    private int measureValue(String placeholder) {
+        return task.value(placeholder)
+                .map(value -> value.getBytes(StandardCharsets.UTF_8).length)
+                .or(() -> function(placeholder).map(values::get).map(base64 -> base64.length() / 4 * 3))
+                .orElse(0);
+    }
+
+    /// Returns the first secret or config that a template inserts and the service lacks, as `secret db`.
+    public Optional<String> findMissing(TemplateOutline outline) {
+        return outline.placeholders().keySet().stream()
+                .flatMap(placeholder -> function(placeholder).stream())
+                .filter(name -> !name.startsWith("env ") && !values.containsKey(name))
+                .findFirst();
     }
 
     /// Returns `secret db` for `secret "db"`.

@@ -1,0 +1,100 @@
+package io.panal.core.codec;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The estimated size of a tree of records, collections and texts on the heap.
+///
+/// The estimate follows each record's components by reflection, so a new field counts without a change here.
+///
+/// @param bytes the heap that the tree takes with compressed references; a shared part counts at each use
+/// @param values the records, list elements and map entries in the tree, which decide the CPU time of a pass over it
+public record HeapSize(long bytes, long values) {
+    private static final int OBJECT_BYTES = 16;
+    private static final int REFERENCE_BYTES = 4;
+    private static final int TEXT_BYTES = 40;
+    private static final int MAP_BYTES = 192;
+    private static final int MAP_ENTRY_BYTES = 40;
+    private static final int LATIN_1_MAX = 0xff;
+    /// A longer text is the base 64 of a file, and needs no search for two-byte characters.
+    private static final int SCANNED_CHARACTERS_MAX = 64 << 10;
+
+    private static final ClassValue<List<Method>> ACCESSORS = new ClassValue<>() {
+        @Override
+        protected List<Method> computeValue(Class<?> type) {
+            return Stream.of(type.getRecordComponents())
+                    .filter(component -> !component.getType().isPrimitive())
+                    .map(RecordComponent::getAccessor)
+                    .filter(Method::trySetAccessible)
+                    .toList();
+        }
+    };
+
+    /// Measures some trees together, in a time that is proportional to their size.
+    public static HeapSize of(Object... trees) {
+        var sum = new Sum();
+        for (Object tree : trees) {
+            sum.add(tree);
+        }
+        return new HeapSize(sum.bytes, sum.values);
+    }
+
+    private static final class Sum {
+        private long bytes;
+        private long values;
+
+        @SuppressWarnings("IfChainToSwitch") // a switch over types is slower without the C2 compiler
+        void add(@Nullable Object value) {
+            bytes += REFERENCE_BYTES;
+            if (value instanceof String text) {
+                bytes += text.isEmpty() ? 0 : TEXT_BYTES + (long) text.length() * bytesPerCharacter(text);
+            } else if (value instanceof Optional<?> optional) {
+                bytes += optional.isPresent() ? OBJECT_BYTES : 0;
+                optional.ifPresent(this::add);
+            } else if (value instanceof Record record) {
+                addRecord(record);
+            } else if (value instanceof Collection<?> elements) {
+                bytes += elements.isEmpty() ? 0 : 2 * OBJECT_BYTES;
+                values += elements.size();
+                elements.forEach(this::add);
+            } else if (value instanceof Map<?, ?> map) {
+                bytes += map.isEmpty() ? 0 : MAP_BYTES + (long) MAP_ENTRY_BYTES * map.size();
+                values += map.size();
+                map.forEach((key, element) -> {
+                    add(key);
+                    add(element);
+                });
+            } else {
+                bytes += OBJECT_BYTES;
+            }
+        }
+
+        private void addRecord(Record record) {
+            bytes += OBJECT_BYTES;
+            values++;
+            for (Method accessor : ACCESSORS.get(record.getClass())) {
+                try {
+                    add(accessor.invoke(record));
+                } catch (ReflectiveOperationException impossible) {
+                    throw new IllegalStateException("cannot read " + accessor, impossible);
+                }
+            }
+        }
+
+        private static int bytesPerCharacter(String text) {
+            int scanned = text.length() > SCANNED_CHARACTERS_MAX ? 0 : text.length();
+            for (int i = 0; i < scanned; i++) {
+                if (text.charAt(i) > LATIN_1_MAX) {
+                    return 2;
+                }
+            }
+            return 1;
+        }
+    }
+}

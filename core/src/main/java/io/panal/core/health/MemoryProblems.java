@@ -1,0 +1,49 @@
+package io.panal.core.health;
+
+import io.panal.core.access.StackMemory;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Problem;
+import io.panal.core.store.View;
+import io.panal.core.text.Sizes;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Finds the stacks whose deployers can add little more, because of [StackMemory].
+final class MemoryProblems {
+    private static final int NEARLY_FULL_PERCENT = 90;
+    private static final String REMEDY =
+            "remove unused secrets, configs and services, or give all managers a larger PANAL_DAEMON_HEAP";
+
+    private MemoryProblems() {}
+
+    static List<Problem> of(Observation observation) {
+        View view = observation.view();
+        StackMemory memory = StackMemory.of(view);
+        List<Problem> problems = new ArrayList<>();
+        for (String stack : view.stacksWithDeployers().toList()) {
+            long bytes = view.footprints().ofStack(stack).objectBytes();
+            if (bytes > memory.objectBytes() / 100 * NEARLY_FULL_PERCENT) {
+                String cause = "stack %s takes %s of a manager's memory, and its deployers can add nothing beyond %s"
+                        .formatted(stack, Sizes.decimal(bytes), Sizes.decimal(memory.objectBytes()));
+                // A stack's users see the problems of its services.
+                Problem.Subject subject = view.servicesOfStack(stack).stream()
+                        .findFirst()
+                        .map(Problem.Subject::of)
+                        .orElse(Problem.Subject.SWARM);
+                problems.add(Problem.of(subject, warn(cause, "memory/" + stack, observation)));
+            }
+        }
+        if (memory.isExhausted(view) && view.stacksWithDeployers().findAny().isPresent()) {
+            String cause = "the swarm's objects fill their %s of a manager's memory, so no deployer can add any"
+                    .formatted(Sizes.decimal(memory.stateBytes()));
+            problems.add(Problem.of(Problem.Subject.SWARM, warn(cause, "memory", observation)));
+        }
+        return problems;
+    }
+
+    private static Condition warn(String cause, String subject, Observation observation) {
+        return Condition.warning(Condition.Kind.SERVICES, cause, REMEDY)
+                .withSubject(subject)
+                .withSince(observation.now());
+    }
+}

@@ -1,0 +1,368 @@
+package io.panal.core.store;
+
+import io.panal.core.codec.HeapSize;
+import io.panal.core.model.Config;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Stored;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.TemplateOutline;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/// The [Footprint] of each object, of each stack and of the swarm. Immutable.
+///
+/// An object is measured when it changes, so that an admission reads sums and never measures other objects. A
+/// deployer's objects also count for their copies on a node, because that node may be the manager itself.
+public final class Footprints {
+    static final Footprints NONE = new Footprints(Keyed.empty(), Keyed.empty(), Footprint.NONE);
+
+    /// The kinds that count. The size of each depends only on the kinds before it; tasks count with their service.
+    private static final List<Kind<?>> KINDS =
+            List.of(Kind.SECRET, Kind.CONFIG, Kind.NETWORK, Kind.VOLUME, Kind.SERVICE, Kind.REVISION);
+
+    /// An object's own record, with its entries in the indexes and in this class.
+    private static final int OBJECT_BYTES = 768;
+    /// A slot's tasks, including those of its history, with their orders.
+    private static final int SLOT_BYTES = 4096;
+    /// A slot's addresses in one network, or its claims on one volume.
+    private static final int SLOT_LINK_BYTES = 256;
+    /// A pinned volume's state, with its orders.
+    private static final int VOLUME_BYTES = 2048;
+    /// What a node gets exists in the leader, in the message and in the node.
+    private static final int COPIES_IN_TRANSIT = 3;
+    /// Each container has a copy of its spec. One node is expected to run at most so many tasks of a service.
+    private static final int TASKS_OF_NODE_MAX = 100;
+
+    private final Keyed<Entry> byObject;
+    private final Keyed<Footprint> byStack;
+    private final Footprint total;
+
+    private sealed interface Entry {
+        String stack();
+
+        Footprint footprint();
+    }
+
+    private record PlainEntry(String stack, Footprint footprint) implements Entry {}
+
+    /// @param readers the deployers' revisions whose tasks get the file
+    private record FileEntry(
+            String stack, HeapSize metadata, int dataBytes, Optional<TemplateOutline> outline, int readers)
+            implements Entry {
+        @Override
+        public Footprint footprint() {
+            long copies = readers > 0 ? COPIES_IN_TRANSIT : 1;
+            return Footprint.requested(OBJECT_BYTES + metadata.bytes() + copies * dataBytes, metadata.values());
+        }
+    }
+
+    /// @param isOnNodes whether the revision is a deployer's, and its service wants tasks
+    private record RevisionEntry(String stack, long specBytes, TaskFileSizes files, boolean isOnNodes)
+            implements Entry {
+        @Override
+        public Footprint footprint() {
+            return Footprint.retained(OBJECT_BYTES + specBytes * (isOnNodes ? COPIES_IN_TRANSIT : 1));
+        }
+    }
+
+    private Footprints(Keyed<Entry> byObject, Keyed<Footprint> byStack, Footprint total) {
+        this.byObject = byObject;
+        this.byStack = byStack;
+        this.total = total;
+    }
+
+    /// Measures all objects of a view, after a snapshot was read.
+    static Footprints measure(View view) {
+        List<Change> all = new ArrayList<>();
+        KINDS.forEach(kind -> view.table(kind).all().forEach(object -> all.add(new Change.Put(object))));
+        return NONE.after(all, View.EMPTY, view);
+    }
+
+    public Footprint total() {
+        return total;
+    }
+
+    public Footprint ofStack(String stack) {
+        return byStack.find(stack).orElse(Footprint.NONE);
+    }
+
+    public Footprint of(Stored<?> object) {
+        return byObject.find(keyOf(object)).map(Entry::footprint).orElse(Footprint.NONE);
+    }
+
+    /// Returns the sizes of the secrets and configs of one task of a revision.
+    public TaskFileSizes filesOf(Id<Revision> revision) {
+        return findRevision(revision).map(RevisionEntry::files).orElse(TaskFileSizes.NONE);
+    }
+
+    /// Returns the heap that a revision takes in a node's orders, without its files.
+    public long specBytesOf(Id<Revision> revision) {
+        return findRevision(revision).map(RevisionEntry::specBytes).orElse(0L);
+    }
+
+    private Optional<RevisionEntry> findRevision(Id<Revision> id) {
+        return as(RevisionEntry.class, byObject.find(keyOf(Kind.REVISION, id.value())));
+    }
+
+    /// Returns the outline of a secret or config; empty if it is no template.
+    public Optional<TemplateOutline> findOutline(Stored<?> file) {
+        return as(FileEntry.class, byObject.find(keyOf(file))).flatMap(FileEntry::outline);
+    }
+
+    /// Returns what a spec's templates become for all its tasks: those of its files, and those of its mounts.
+    public static long measureTemplates(ServiceSpec spec, TaskFileSizes files, int nodes) {
+        long mountBytes = 0;
+        boolean hasSlots = false;
+        for (ContainerSpec.Mount mount : spec.mounts()) {
+            hasSlots |= mount.source().contains("{{");
+            mountBytes += measureGrowth(mount.source());
+            for (String label : mount.volumeLabels().values()) {
+                mountBytes += measureGrowth(label);
+            }
+        }
+        long tasks = spec.peakTasks(nodes);
+        return tasks * files.templateBytes() + (hasSlots ? tasks : 1) * mountBytes;
+    }
+
+    /// A template with conditions may grow for one slot only, so its limit counts, not a sample.
+    private static int measureGrowth(String text) {
+        return text.contains("{{") ? text.length() + VolumeUse.GROWTH_MAX : 0;
+    }
+
+    static String keyOf(Stored<?> object) {
+        return keyOf(Kind.of(object), object.id().value());
+    }
+
+    private static String keyOf(Kind<?> kind, String id) {
+        return kind.name() + " " + id;
+    }
+
+    private static <T extends Entry> Optional<T> as(Class<T> type, Optional<Entry> entry) {
+        return entry.filter(type::isInstance).map(type::cast);
+    }
+
+    private static String stackOf(Map<String, String> labels) {
+        return labels.getOrDefault(Deployment.STACK, "");
+    }
+
+    /// Returns the footprints of `next`, which differs from `previous` by these changes.
+    Footprints after(List<Change> changes, View previous, View next) {
+        var editor = new Editor(previous, next);
+        for (Change change : changes) {
+            if (change instanceof Change.Put(Stored<?> object) && !(object instanceof Task)) {
+                editor.changedIds(Kind.of(object).name()).add(object.id().value());
+            } else if (change instanceof Change.Delete(String kind, String id) && !kind.equals(Kind.TASK.name())) {
+                editor.changedIds(kind).add(id);
+            }
+        }
+        return editor.changed.isEmpty() ? this : editor.measureChanges();
+    }
+
+    private final class Editor {
+        private final View previous;
+        private final View view;
+        private final Map<String, Set<String>> changed = new LinkedHashMap<>();
+        private final Map<String, Optional<Entry>> entries = new LinkedHashMap<>();
+        private final Map<String, Footprint> stacks = new LinkedHashMap<>();
+        private Footprint sum = total;
+
+        Editor(View previous, View view) {
+            this.previous = previous;
+            this.view = view;
+        }
+
+        Set<String> changedIds(String kind) {
+            return changed.computeIfAbsent(kind, _ -> new LinkedHashSet<>());
+        }
+
+        Footprints measureChanges() {
+            for (Kind<?> kind : KINDS) {
+                for (String id : changed.getOrDefault(kind.name(), Set.of())) {
+                    replace(keyOf(kind, id), view.find(kind.name(), id).map(this::measure));
+                }
+            }
+            return new Footprints(
+                    byObject.with(entries, entry -> entry),
+                    byStack.with(stacks, stack -> stack.equals(Footprint.NONE) ? Optional.empty() : Optional.of(stack)),
+                    sum);
+        }
+
+        private Optional<Entry> find(String key) {
+            return Objects.requireNonNullElseGet(entries.get(key), () -> byObject.find(key));
+        }
+
+        private void replace(String key, Optional<Entry> next) {
+            Optional<Entry> known = find(key);
+            if (!known.equals(next)) {
+                entries.put(key, next);
+                known.ifPresent(entry -> count(entry, -1));
+                next.ifPresent(entry -> count(entry, 1));
+            }
+        }
+
+        private void count(Entry entry, int sign) {
+            Footprint footprint = entry.footprint();
+            sum = sum.add(footprint, sign);
+            stacks.put(
+                    entry.stack(),
+                    stacks.computeIfAbsent(entry.stack(), Footprints.this::ofStack)
+                            .add(footprint, sign));
+            if (entry instanceof RevisionEntry revision && revision.isOnNodes()) {
+                for (String key : revision.files().files().keySet()) {
+                    replace(
+                            key,
+                            as(FileEntry.class, find(key))
+                                    .map(file -> new FileEntry(
+                                            file.stack(),
+                                            file.metadata(),
+                                            file.dataBytes(),
+                                            file.outline(),
+                                            file.readers() + sign)));
+                }
+            }
+        }
+
+        private Entry measure(Stored<?> object) {
+            return switch (object) {
+                case Secret secret -> measureFile(StoredFile.of(secret), secret.spec());
+                case Config config -> measureFile(StoredFile.of(config), config.spec());
+                case Network network -> {
+                    HeapSize spec = HeapSize.of(network.spec());
+                    yield new PlainEntry(
+                            stackOf(network.spec().labels()),
+                            Footprint.requested(OBJECT_BYTES + COPIES_IN_TRANSIT * spec.bytes(), spec.values()));
+                }
+                case Volume volume ->
+                    new PlainEntry(
+                            stackOf(volume.labels()),
+                            Footprint.retained(VOLUME_BYTES
+                                    + COPIES_IN_TRANSIT
+                                            * HeapSize.of(volume.labels()).bytes()));
+                case Service service ->
+                    isUnchanged(service) ? find(keyOf(service)).orElseThrow() : measureService(service);
+                case Revision carrier
+                when carrier.isOfStack() ->
+                    new PlainEntry(
+                            carrier.historyStack(),
+                            Footprint.history(OBJECT_BYTES
+                                    + HeapSize.of(carrier.history()).bytes()));
+                case Revision revision -> measureRevision(revision);
+                case Stored<?> other -> throw new IllegalStateException("no footprint for " + other.id());
+            };
+        }
+
+        private Entry measureFile(StoredFile file, Record spec) {
+            Optional<FileEntry> known = as(FileEntry.class, find(keyOf(file.object())));
+            Optional<TemplateOutline> outline = known.flatMap(FileEntry::outline)
+                    .or(() -> file.isTemplate() ? Optional.of(TemplateOutline.parse(file.data())) : Optional.empty());
+            HeapSize size = HeapSize.of(spec, outline);
+            int dataBytes = file.data().length();
+            return new FileEntry(
+                    stackOf(file.labels()),
+                    new HeapSize(size.bytes() - dataBytes, size.values()),
+                    dataBytes,
+                    outline,
+                    known.map(FileEntry::readers).orElse(0));
+        }
+
+        private TaskFileSizes measureFiles(TaskSpec spec, Map<String, String> labels) {
+            return TaskFileSizes.measure(
+                    spec,
+                    labels,
+                    view,
+                    file -> as(FileEntry.class, find(keyOf(file))).flatMap(FileEntry::outline));
+        }
+
+        /// Most changes of a service concern only its status.
+        private boolean isUnchanged(Service service) {
+            return previous.services()
+                    .find(service.id())
+                    .filter(known -> known.spec().equals(service.spec())
+                            && known.previousSpec().equals(service.previousSpec())
+                            && known.deployment().equals(service.deployment())
+                            && known.fallback().isPresent()
+                                    == service.fallback().isPresent())
+                    .isPresent();
+        }
+
+        private Entry measureService(Service service) {
+            boolean changesRevisions = previous.services()
+                    .find(service.id())
+                    .filter(known -> isOnNodes(known) != isOnNodes(service)
+                            || !known.spec().labels().equals(service.spec().labels()))
+                    .isPresent();
+            if (changesRevisions) {
+                view.revisionsOf(service.id())
+                        .forEach(revision -> changedIds(Kind.REVISION.name())
+                                .add(revision.id().value()));
+            }
+            Footprint present = measureSpec(service.spec(), service.isConfined());
+            // A failed update brings the previous spec back without an admission.
+            long fallbackBytes = service.fallback()
+                    .map(spec -> Math.max(
+                            0, measureSpec(spec, service.isConfined()).requestedBytes() - present.requestedBytes()))
+                    .orElse(0L);
+            long keptBytes =
+                    HeapSize.of(service.previousSpec(), service.deployment()).bytes();
+            return new PlainEntry(
+                    stackOf(service.spec().labels()), present.add(Footprint.retained(fallbackBytes + keptBytes), 1));
+        }
+
+        private Footprint measureSpec(ServiceSpec spec, boolean isConfined) {
+            HeapSize size = spec.measure();
+            TaskFileSizes files = measureFiles(spec.taskTemplate(), spec.labels());
+            long fixedTemplates = measureTemplates(spec, files, 0);
+            long templates = measureTemplates(spec, files, 1);
+            long tasks = spec.peakTasks(1);
+            long links = (long) spec.desiredNetworks().size() + spec.mounts().size();
+            long taskBytes = Math.min(tasks, TASKS_OF_NODE_MAX) * size.bytes()
+                    + tasks * (SLOT_BYTES + links * SLOT_LINK_BYTES)
+                    + COPIES_IN_TRANSIT * templates;
+            return new Footprint(
+                    OBJECT_BYTES + size.bytes() + (isConfined ? taskBytes : 0),
+                    0,
+                    0,
+                    size.values() + files.placeholders(),
+                    fixedTemplates,
+                    templates - fixedTemplates);
+        }
+
+        private Entry measureRevision(Revision revision) {
+            Optional<Service> service = view.services().find(revision.serviceId());
+            Map<String, String> labels = service.map(owner -> owner.spec().labels())
+                    .or(() -> revision.spec().containerSpec().map(ContainerSpec::labels))
+                    .orElse(Map.of());
+            // The order for each volume's standby repeats the image and its login.
+            long imageBytes = (long) revision.spec().mounts().size()
+                    * (revision.imageName().length() + revision.registryAuth().length());
+            long specBytes = imageBytes
+                    + HeapSize.of(revision.spec(), revision.extensions(), revision.registryAuth(), labels)
+                            .bytes();
+            return new RevisionEntry(
+                    stackOf(labels),
+                    specBytes,
+                    measureFiles(revision.spec(), labels),
+                    service.filter(Editor::isOnNodes).isPresent());
+        }
+
+        private static boolean isOnNodes(Service service) {
+            return service.isConfined() && service.spec().peakTasks(1) > 0;
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.panal.core.store;
+
+import io.panal.core.model.Config;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.FileTemplate;
+import io.panal.core.model.Id;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Stored;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A secret or a config, for code that treats both alike.
+///
+/// @param data the content in base 64
+public record StoredFile(Stored<?> object, String name, Map<String, String> labels, String data, boolean isTemplate) {
+    static StoredFile of(Secret secret) {
+        var spec = secret.spec();
+        return new StoredFile(
+                secret, spec.name(), spec.labels(), spec.data(), FileTemplate.isTemplate(spec.templating()));
+    }
+
+    static StoredFile of(Config config) {
+        var spec = config.spec();
+        return new StoredFile(
+                config, spec.name(), spec.labels(), spec.data(), FileTemplate.isTemplate(spec.templating()));
+    }
+
+    /// Returns the existing files that a container refers to, each as often as it has targets.
+    public static List<StoredFile> findAll(ContainerSpec container, View view) {
+        List<StoredFile> files = new ArrayList<>();
+        for (var reference : container.secrets()) {
+            if (!reference.secretId().isEmpty()) {
+                view.secrets().find(new Id<>(reference.secretId())).ifPresent(secret -> files.add(of(secret)));
+            }
+        }
+        for (var reference : container.configs()) {
+            if (!reference.configId().isEmpty()) {
+                view.configs().find(new Id<>(reference.configId())).ifPresent(config -> files.add(of(config)));
+            }
+        }
+        return files;
+    }
+
+    /// Returns a new, modifiable map from the ids of the files to their contents.
+    public static Map<String, String> contentsById(List<StoredFile> files) {
+        Map<String, String> contents = new TreeMap<>();
+        files.forEach(file -> contents.put(file.id(), file.data()));
+        return contents;
+    }
+
+    public String id() {
+        return object.id().value();
+    }
+}

@@ -1,0 +1,74 @@
+package io.panal.core.store;
+
+import io.panal.core.model.FileTemplate;
+import io.panal.core.model.Stored;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.TaskTemplate;
+import io.panal.core.model.TemplateOutline;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// The sizes of one task's secrets and configs, in base 64.
+///
+/// @param files the stored length of each file, by its key in [Footprints]
+/// @param copiedBytes what the task's node writes: each file once for each target
+/// @param templateBytes what the templates among the files become. One that shrinks counts as it is stored,
+///     because the leader must read all of it for each task
+/// @param placeholders the distinct placeholders of these templates
+public record TaskFileSizes(Map<String, Integer> files, long copiedBytes, long templateBytes, long placeholders) {
+    static final TaskFileSizes NONE = new TaskFileSizes(Map.of(), 0, 0, 0);
+
+    /// Measures the files of a spec without reading their contents.
+    ///
+    /// @param labels the service's labels, which templates can insert
+    public static TaskFileSizes measure(TaskSpec spec, Map<String, String> labels, View view) {
+        return measure(spec, labels, view, view.footprints()::findOutline);
+    }
+
+    static TaskFileSizes measure(
+            TaskSpec spec,
+            Map<String, String> labels,
+            View view,
+            Function<Stored<?>, Optional<TemplateOutline>> outlines) {
+        List<StoredFile> references = spec.containerSpec()
+                .map(container -> StoredFile.findAll(container, view))
+                .orElse(List.of());
+        if (references.isEmpty()) {
+            return NONE;
+        }
+        Map<String, Integer> files = new LinkedHashMap<>();
+        Map<String, Integer> targets = new LinkedHashMap<>();
+        long copiedBytes = 0;
+        for (StoredFile file : references) {
+            files.put(Footprints.keyOf(file.object()), file.data().length());
+            copiedBytes += file.data().length();
+            if (file.isTemplate()) {
+                targets.merge(file.id(), 1, Integer::sum);
+            }
+        }
+        if (targets.isEmpty()) {
+            return new TaskFileSizes(files, copiedBytes, 0, 0);
+        }
+        var template = new FileTemplate(
+                TaskTemplate.ofLongest(labels),
+                spec.containerSpec().orElseThrow(),
+                StoredFile.contentsById(references));
+        long templateBytes = 0;
+        long placeholders = 0;
+        for (StoredFile file : references) {
+            Integer count = targets.remove(file.id());
+            if (count != null) {
+                TemplateOutline outline = outlines.apply(file.object()).orElseThrow();
+                templateBytes +=
+                        count * Math.max(template.measure(outline), file.data().length());
+                placeholders += outline.placeholders().size();
+            }
+        }
+        // No task gets more than the limit, and the cut keeps sums from overflowing.
+        return new TaskFileSizes(
+                files, copiedBytes, Math.min(templateBytes, FileTemplate.TASK_BYTES_MAX + 1L), placeholders);
+    }
+}
