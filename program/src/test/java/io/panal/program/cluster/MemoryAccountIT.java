@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +30,7 @@ class MemoryAccountIT {
             try (var registry = ImageRegistry.in(place, "busybox")) {
                 joinSwarm();
                 List<String> daemons = findDaemons();
-                assertThat(readMetric("one", "heap_limit_bytes")).isBetween(250e6, 270e6);
+                assertThat(place.readMetric("one", "heap_limit_bytes")).isBetween(250e6, 270e6);
                 String image = registry.image("busybox");
                 createService("shop_db", image, List.of("shop_db"), "5s");
                 for (String volume : VOLUMES) {
@@ -58,17 +57,18 @@ class MemoryAccountIT {
 
     private void assertSeparateRoundsTakeTurns(String image) {
         VOLUMES.forEach(volume -> createService(volume, image, List.of(volume), "1h"));
-        Eventually.holds("waiting rounds", () -> readMetric("one", "memory_account_queued"), count -> count >= 4);
+        Eventually.holds("waiting rounds", () -> place.readMetric("one", "memory_account_queued"), count -> count >= 4);
         place.awaitStandby("one", "shop_db");
         Eventually.holds("whole copies", this::countCopies, count -> count >= 1);
-        assertThat(readMetric("one", "memory_account_queued")).isPositive();
+        assertThat(place.readMetric("one", "memory_account_queued")).isPositive();
 
         for (String volume : VOLUMES) {
             place.panal("one", "service", "rm", volume).must();
         }
-        Eventually.holds("waiting rounds", () -> readMetric("one", "memory_account_queued"), count -> count == 0);
+        Eventually.holds("waiting rounds", () -> place.readMetric("one", "memory_account_queued"), count -> count == 0);
         for (String machine : MACHINES) {
-            Eventually.holds("the account", () -> readMetric(machine, "memory_account_used_bytes"), used -> used < 5e5);
+            Eventually.holds(
+                    "the account", () -> place.readMetric(machine, "memory_account_used_bytes"), used -> used < 5e5);
         }
         assertThat(countCopies()).as("rounds that ran to their end").isLessThan(VOLUMES.size());
     }
@@ -108,22 +108,5 @@ class MemoryAccountIT {
                 .map(machine -> place.inside(machine, "grep -slx java /proc/[0-9]*/comm | grep .")
                         .must())
                 .toList();
-    }
-
-    private double readMetric(String machine, String name) {
-        String text = Commands.run(
-                        Map.of(),
-                        List.of(
-                                "curl",
-                                "-s",
-                                "--unix-socket",
-                                place.socket(machine).toString(),
-                                "http://x/metrics"))
-                .must();
-        return text.lines()
-                .filter(line -> line.startsWith("panal_" + name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.split(" ", 2)[1]))
-                .findFirst()
-                .orElseThrow();
     }
 }

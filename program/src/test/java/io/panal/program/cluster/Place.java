@@ -146,8 +146,13 @@ final class Place implements AutoCloseable {
     /// On a server, the daemon's nice value of -10 gives it that advantage. In a machine, the nice value counts
     /// only inside the machine's cgroup.
     void withCpuPriority(Runnable operation) throws IOException {
-        Path shares = Path.of("/sys/fs/cgroup/cpu", key(), "cpu.shares");
-        Path weight = Files.exists(shares) ? shares : Path.of("/sys/fs/cgroup", key(), "cpu.weight");
+        withCpuPriority("", operation);
+    }
+
+    /// Gives one machine that advantage over the others, as if they were on other hosts.
+    void withCpuPriority(String machine, Runnable operation) throws IOException {
+        Path shares = Path.of("/sys/fs/cgroup/cpu", key(), machine, "cpu.shares");
+        Path weight = Files.exists(shares) ? shares : Path.of("/sys/fs/cgroup", key(), machine, "cpu.weight");
         String previous = Files.readString(weight).strip();
         Files.writeString(weight, Long.toString(10 * Long.parseLong(previous)));
         try {
@@ -249,5 +254,18 @@ final class Place implements AutoCloseable {
             assertThat(at).endsWith("Z");
             assertThat(Instant.parse(at)).isAfter(now);
         });
+    }
+
+    /// Returns a daemon's metric, by its name without `panal_`.
+    double readMetric(String machine, String name) {
+        String text = Commands.run(
+                        Map.of(),
+                        List.of("curl", "-s", "--unix-socket", socket(machine).toString(), "http://x/metrics"))
+                .must();
+        return text.lines()
+                .filter(line -> line.startsWith("panal_" + name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.split(" ", 2)[1]))
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -1,0 +1,228 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.DockerContexts;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.core.codec.Codec;
+import io.panal.core.setting.Grant;
+import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/// Ten deployers fill their stacks at once on three daemons with 256 MB of heap, and no daemon or lease ends.
+///
+/// It prints the leader's longest turn and the times of an administrator's `service create`, and asserts no time.
+/// The deployers' image does not exist: their tasks reach the nodes and are rejected, because a test host cannot run
+/// a thousand containers. The manager takes none of them, so that the workers' load stays out of its times.
+class FullStacksIT {
+    private static final List<String> MACHINES = ThreeManagers.MACHINES;
+    private static final String MISSING_IMAGE = "127.0.0.1:1/missing";
+
+    private static final Duration SAMPLING_INTERVAL = Duration.ofMillis(500);
+
+    private final Place place = Place.make();
+    private int created;
+
+    @Test
+    void noDaemonAndNoLeaseEnds() throws Exception {
+        try (place) {
+            place.create("--memory=2g", "one", "two", "three");
+            try (var registry = ImageRegistry.in(place, "busybox");
+                    var clients = Executors.newCachedThreadPool()) {
+                joinSwarm();
+                place.docker(
+                                "one",
+                                "service",
+                                "create",
+                                "-q",
+                                "--name=fenced",
+                                "--mode=global",
+                                "--label=io.panal.fence=true",
+                                registry.image("busybox"),
+                                "sleep",
+                                "100000")
+                        .must();
+                List<String> processes = findProcesses();
+                place.docker("one", "node", "update", "--availability=pause", "one")
+                        .must();
+                FullStack.Api root = connect(DaemonAddress.parse("unix://" + place.socket("one"), Optional.empty()));
+                root.send("POST", "/secrets/create", FullStack.sharedSecret()).require();
+                List<FullStack> stacks = new ArrayList<>();
+                for (int number = 0; number < FullStack.COUNT; number++) {
+                    stacks.add(new FullStack(number, MISSING_IMAGE, addDeployer(number)));
+                }
+                place.withCpuPriority("one", () -> {
+                    measure("idle", root, List.of());
+
+                    measure("filling", root, start(stacks, FullStack::fill, clients));
+                    measure("full", root, List.of());
+                    measure(
+                            "operations",
+                            root,
+                            start(
+                                    stacks,
+                                    stack -> {
+                                        assertThat(stack.callOperations()).doesNotContainValue(500);
+                                        assertThat(stack.removeAndRollBack(10).status())
+                                                .isLessThan(500);
+                                    },
+                                    clients));
+                });
+
+                assertThat(findProcesses())
+                        .as("the daemons and the fenced tasks")
+                        .isEqualTo(processes);
+                assertThat(place.panal("one", "node", "ls", "--format={{.Status}}")
+                                .must()
+                                .lines())
+                        .containsOnly("Ready");
+            }
+        }
+    }
+
+    private static List<Future<?>> start(List<FullStack> stacks, Consumer<FullStack> work, ExecutorService clients) {
+        return stacks.stream()
+                .<Future<?>>map(stack -> clients.submit(() -> work.accept(stack)))
+                .toList();
+    }
+
+    /// Times an administrator's `service create` until the deployers are done, and at least twenty times.
+    private void measure(String phase, FullStack.Api root, List<Future<?>> deployers) {
+        List<Long> requests = new ArrayList<>();
+        List<Long> commands = new ArrayList<>();
+        while (requests.size() < 20 || !deployers.stream().allMatch(Future::isDone)) {
+            String name = "probe" + ++created;
+            Stopwatch request = Stopwatch.started();
+            root.send(
+                            "POST",
+                            "/services/create",
+                            LargeSpecs.json(
+                                            "{'Name':'" + name
+                                                    + "','Mode':{'Replicated':{'Replicas':0}},'TaskTemplate':{'ContainerSpec':{'Image':'a'}}}")
+                                    .toString())
+                    .require();
+            requests.add(request.elapsed().toMillis());
+            root.send("DELETE", "/services/" + name, "").require();
+            Stopwatch command = Stopwatch.started();
+            Commands.run(
+                            Map.of(),
+                            List.of(
+                                    "docker",
+                                    "-H",
+                                    "unix://" + place.socket("one"),
+                                    "service",
+                                    "create",
+                                    "-d",
+                                    "--no-resolve-image",
+                                    "--replicas=0",
+                                    "--name",
+                                    name,
+                                    "a"))
+                    .must();
+            commands.add(command.elapsed().toMillis());
+            root.send("DELETE", "/services/" + name, "").require();
+            Interrupts.runOrReturn(() -> Thread.sleep(SAMPLING_INTERVAL));
+        }
+        System.out.printf(
+                "%s: request %s; command %s; longest turn %.3f s%n",
+                phase,
+                summarize(requests),
+                summarize(commands),
+                place.readMetric("one", "leader_longest_turn_cpu_seconds"));
+        for (Future<?> deployer : deployers) {
+            assertThat(deployer).succeedsWithin(Duration.ZERO);
+        }
+    }
+
+    private static String summarize(List<Long> millis) {
+        Collections.sort(millis);
+        return "median %d ms, 90th percentile %d ms of %d"
+                .formatted(millis.get(millis.size() / 2), millis.get(millis.size() * 9 / 10), millis.size());
+    }
+
+    private void joinSwarm() {
+        place.panal("one", "swarm", "init", "--advertise-addr", place.address("one"))
+                .must();
+        String token =
+                place.docker("one", "swarm", "join-token", "-q", "worker").must();
+        for (String machine : List.of("two", "three")) {
+            place.docker(machine, "swarm", "join", "--token", token, place.address("one") + ":2377")
+                    .must();
+        }
+        assertThat(place.readMetric("one", "heap_limit_bytes")).isBetween(250e6, 270e6);
+    }
+
+    private FullStack.Api addDeployer(int number) throws IOException {
+        Path home = Files.createDirectories(place.storage().resolve("laptop"));
+        String script =
+                "%s -H unix://%s user add u%d --deploy s%3$d --names '*.test' --secrets %4$s --backup-to %4$s --grant %5$s | docker context import u%3$d -"
+                        .formatted(
+                                place.launcher(),
+                                place.socket("one"),
+                                number,
+                                FullStack.SHARED_SECRET,
+                                String.join(",", Grant.words()));
+        Commands.run(Map.of("DOCKER_CONFIG", home.toString()), List.of("sh", "-c", script))
+                .must();
+        return connect(new DockerContexts(home).address("u" + number));
+    }
+
+    /// Returns a client that repeats a request as long as the manager asks for that.
+    private static FullStack.Api connect(DaemonAddress address) {
+        var connection = new HttpConnection(address);
+        return (method, target, body) -> {
+            var reply = new AtomicReference<FullStack.Reply>();
+            Eventually.asserted(() -> {
+                reply.set(exchange(connection, method, target, body));
+                assertThat(reply.get().status())
+                        .as("%s %s: %s", method, target, reply.get().body().path("message"))
+                        .isNotIn(429, 503);
+            });
+            return reply.get();
+        };
+    }
+
+    private static FullStack.Reply exchange(HttpConnection connection, String method, String target, String body) {
+        try {
+            var response = connection.send(
+                    method,
+                    "/v" + EngineClient.NEWEST + target,
+                    "Content-Type: application/json\r\n",
+                    body.getBytes(StandardCharsets.UTF_8));
+            byte[] bytes = response.body().readAllBytes();
+            boolean isJson = bytes.length > 0
+                    && response.headers().getOrDefault("content-type", "").startsWith("application/json");
+            return new FullStack.Reply(response.status(), isJson ? Codec.JSON.parse(bytes) : LargeSpecs.json("{}"));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(method + " " + target, failed);
+        }
+    }
+
+    private List<String> findProcesses() {
+        return MACHINES.stream()
+                .map(machine -> place.inside(
+                                machine,
+                                "grep -slx java /proc/[0-9]*/comm | grep . && grep -slzx 10000[0] /proc/[0-9]*/cmdline | grep .")
+                        .must())
+                .toList();
+    }
+}
