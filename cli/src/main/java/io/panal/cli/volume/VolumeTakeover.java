@@ -71,7 +71,8 @@ final class VolumeTakeover {
         String owner = volume.text("Hostname");
         Instant copiedAt = Instant.parse(standby.text("CopiedAt"));
         String span = standby.has("LostAt") && !standby.isTrue("HasExtendedLease")
-                ? ": %s until it was found down".formatted(age(standby, Instant.parse(standby.text("LostAt"))))
+                ? ": %s until it was found down, and what it may have written afterwards"
+                        .formatted(age(standby, Instant.parse(standby.text("LostAt"))))
                 : "";
         String loss = "What %s has written since then will be lost%s.".formatted(owner, span);
         if (standby.has("LossSeconds")) {

@@ -40,6 +40,9 @@ import java.util.stream.Stream;
 
 /// What a user who is no administrator may change. Each public method returns why it may not; empty if it may.
 public final class Deployer {
+    /// No longer name can be granted to a user, or begin the name of a service.
+    private static final int STACK_CHARACTERS_MAX = 64;
+
     private final User user;
     private final View view;
     /// The results for stored services: one request may reach a service through hundreds of volumes.
@@ -96,6 +99,10 @@ public final class Deployer {
                         .map(reason -> "service %s already has more than this user may give it: %s"
                                 .formatted(service.spec().name(), reason));
             case Task task -> refusalOfTask(task, rights);
+            case Volume volume
+            when !ownsVolume(volume.name()) ->
+                Optional.of(onlyAdministrators(
+                        "volume %s while a service outside this user's stacks mounts it".formatted(volume.name())));
             case Volume volume ->
                 view.servicesMounting(volume.name()).stream()
                         .flatMap(service -> refusalToUse(service).stream())
@@ -161,7 +168,7 @@ public final class Deployer {
 
     /// Whether a name begins with that of a foreign stack which has at least so many letters. DNS ignores case.
     boolean namesOtherStack(String name, int letters) {
-        return IntStream.range(letters, name.length())
+        return IntStream.range(letters, Math.min(name.length(), STACK_CHARACTERS_MAX + 1))
                 .filter(at -> name.charAt(at) == '_')
                 .mapToObj(at -> name.substring(0, at))
                 .flatMap(start -> Stream.of(start, start.toLowerCase(Locale.ROOT)))
@@ -213,15 +220,16 @@ public final class Deployer {
                 .or(() -> new VolumeRights(this).refusal(id, spec));
     }
 
+    /// Returns why a spec is too large. It parses the labels only of one that has few enough bytes.
     public Optional<String> refusalOfSize(Object spec) {
-        long values = (spec instanceof ServiceSpec service ? service.measure() : HeapSize.of(spec)).values();
-        if (values > StackLimit.SPEC_VALUES.max()) {
-            return Optional.of(onlyAdministrators(
-                    "a spec of more than %d list entries and labels".formatted(StackLimit.SPEC_VALUES.max())));
+        if (Codec.BINARY.write(spec).length > StackLimit.SPEC_BYTES.max()) {
+            return Optional.of(
+                    onlyAdministrators("a spec of more than %d KiB".formatted(StackLimit.SPEC_BYTES.max() >> 10)));
         }
-        return Codec.BINARY.write(spec).length > StackLimit.SPEC_BYTES.max()
-                ? Optional.of(
-                        onlyAdministrators("a spec of more than %d KiB".formatted(StackLimit.SPEC_BYTES.max() >> 10)))
+        long values = (spec instanceof ServiceSpec service ? service.measure() : HeapSize.of(spec)).values();
+        return values > StackLimit.SPEC_VALUES.max()
+                ? Optional.of(onlyAdministrators(
+                        "a spec of more than %d list entries and labels".formatted(StackLimit.SPEC_VALUES.max())))
                 : Optional.empty();
     }
 

@@ -10,6 +10,7 @@ import io.panal.core.model.StackRecord;
 import io.panal.core.model.Stored;
 import io.panal.core.model.TraefikMiddleware;
 import io.panal.core.model.User;
+import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,8 +143,13 @@ public final class NameClaims {
     }
 
     private static String describeUse(ServiceSpec spec, Stored<?> object, View view) {
-        return "service %s uses %s, which belongs to stack %s: the deployers of that stack control it. An administrator accepts this with the service's label %s=true"
-                .formatted(spec.name(), Stacks.nameOf(object, view), Stacks.of(object, view), Label.TRUST_DEPLOYERS);
+        return "service %s uses %s, which belongs to stack %s: the deployers of that stack control it%s. An administrator accepts this with the service's label %s=true"
+                .formatted(
+                        spec.name(),
+                        Stacks.nameOf(object, view),
+                        Stacks.of(object, view),
+                        object instanceof Volume ? ", and can no longer change their services that mount it" : "",
+                        Label.TRUST_DEPLOYERS);
     }
 
     private static List<Stored<?>> referencedObjects(ServiceSpec spec, View view) {

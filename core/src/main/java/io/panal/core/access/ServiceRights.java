@@ -130,8 +130,11 @@ record ServiceRights(Deployer deployer, View view, String stack) {
         if (mount.type().equals("volume") && !name.isEmpty()) {
             boolean isOwn = VolumeUse.isName(name)
                     && name.startsWith(stack + "_")
-                    && Stacks.of(labels).equals(stack)
-                    && deployer.ownsVolume(name);
+                    && Stacks.of(labels).equals(stack);
+            if (isOwn && !deployer.ownsVolume(name)) {
+                return Optional.of(deployer.onlyAdministrators(
+                        "volume %s in ContainerSpec.Mounts, which another stack owns or mounts too".formatted(name)));
+            }
             if (!isOwn) {
                 return Optional.of(deployer.onlyAdministrators("volume %s in ContainerSpec.Mounts".formatted(name))
                         + ". A stack's own volume is named %1$s_..., is mounted with the label %2$s=%1$s, and by no other stack"

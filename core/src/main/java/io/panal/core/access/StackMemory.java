@@ -1,6 +1,7 @@
 package io.panal.core.access;
 
 import io.panal.core.model.Node;
+import io.panal.core.model.Service;
 import io.panal.core.model.User;
 import io.panal.core.store.Footprint;
 import io.panal.core.store.View;
@@ -23,6 +24,9 @@ public record StackMemory(long stateBytes, long shareBytes) {
     /// A stack's history gets one part in so many of its share.
     private static final int SHARE_PARTS = 4;
 
+    /// Beyond its share, a stack's old specs and revisions may take at most so many times as much as its present ones.
+    private static final int RETAINED_FACTOR_MAX = 3;
+
     private static final int TASKS_PER_VALUES_LIMIT = 100;
 
     public static StackMemory of(View view) {
@@ -43,6 +47,12 @@ public record StackMemory(long stateBytes, long shareBytes) {
         return shareBytes - historyBytes();
     }
 
+    /// Returns whether a deployer has written the service, and its stack is beyond [#objectBytes].
+    public static boolean isInFullStack(Service service, View view) {
+        return service.isConfined()
+                && view.footprints().ofStack(Stacks.of(service.spec().labels())).objectBytes() > of(view).objectBytes();
+    }
+
     /// Returns whether the state has outgrown `stateBytes`.
     public boolean isExhausted(View view) {
         Footprint total = view.footprints().total();
@@ -52,14 +62,16 @@ public record StackMemory(long stateBytes, long shareBytes) {
     /// Returns why a deployer may not bring the state from `before` to `after`; empty if it may.
     ///
     /// A full stack can still shrink, and take updates that ask for nothing more.
-    public static Optional<String> refusal(User user, View before, View after) {
+    ///
+    /// @param isUndo whether the command returns a service to its previous spec, which may be slightly larger
+    public static Optional<String> refusal(User user, boolean isUndo, View before, View after) {
         StackMemory memory = of(after);
         return user.rights().deploy().stream()
-                .flatMap(stack -> memory.findExcess(stack, user, before, after).stream())
+                .flatMap(stack -> memory.findExcess(stack, user, isUndo, before, after).stream())
                 .findFirst();
     }
 
-    private Optional<String> findExcess(String stack, User user, View before, View after) {
+    private Optional<String> findExcess(String stack, User user, boolean isUndo, View before, View after) {
         Footprint previous = before.footprints().ofStack(stack);
         Footprint next = after.footprints().ofStack(stack);
         long tasks = Math.clamp(user.rights().tasks(), TASKS_PER_VALUES_LIMIT, Integer.MAX_VALUE);
@@ -73,11 +85,13 @@ public record StackMemory(long stateBytes, long shareBytes) {
                                     + Math.ceilDiv(next.values() * TASKS_PER_VALUES_LIMIT, StackLimit.VALUES.max())));
         }
         boolean isStackFull = next.objectBytes() > objectBytes();
-        boolean asksForMore = next.requestedBytes() > previous.requestedBytes();
-        boolean keepsMore = next.requestedBytes() == previous.requestedBytes()
+        boolean asksForMore = next.requestedBytes() > previous.requestedBytes() + (isUndo ? shareBytes / tasks : 0);
+        boolean keepsMore = next.requestedBytes() >= previous.requestedBytes()
                 || after.revisions().size() > before.revisions().size();
         boolean pilesUp = keepsMore && next.objectBytes() > previous.objectBytes();
-        if (isStackFull && (asksForMore || (pilesUp && isExhausted(after)))) {
+        boolean isOverdrawn =
+                next.objectBytes() > shareBytes && next.retainedBytes() > RETAINED_FACTOR_MAX * next.requestedBytes();
+        if (isStackFull && (asksForMore || (pilesUp && (isOverdrawn || isExhausted(after))))) {
             return Optional.of(
                     "stack %s would take %s of a manager's memory, and its share is %s: remove services, secrets or configs, or ask an administrator for a larger PANAL_DAEMON_HEAP on all managers"
                             .formatted(stack, Sizes.decimal(next.objectBytes()), Sizes.decimal(objectBytes())));

@@ -16,6 +16,8 @@ import tools.jackson.databind.node.NullNode;
 ///
 /// @param values the values, in the order of the request; a missing key matches every object
 public record Filters(Map<String, List<String>> values) {
+    private static final int SIMPLE_QUANTIFIERS_MAX = 2;
+
     /// Matches every object.
     public static final Filters NONE = new Filters(new TreeMap<>());
 
@@ -114,6 +116,15 @@ public record Filters(Map<String, List<String>> values) {
     public boolean pattern(String key, String text) {
         return all(key).isEmpty()
                 || all(key).stream().anyMatch(requested -> requested.equals(text) || isFound(requested, text));
+    }
+
+    /// Returns whether the filters that [#pattern] reads take little time on any name: they have no groups or counted
+    /// repetitions, and few other quantifiers.
+    public boolean hasOnlySimplePatterns() {
+        String patterns = String.join("", all("name")) + String.join("", all("id"));
+        return !patterns.contains("(")
+                && !patterns.contains("{")
+                && patterns.chars().filter(letter -> "*+?".indexOf(letter) >= 0).count() <= SIMPLE_QUANTIFIERS_MAX;
     }
 
     private static boolean isFound(String pattern, String text) {

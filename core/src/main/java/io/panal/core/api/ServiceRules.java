@@ -22,11 +22,14 @@ import java.util.stream.Stream;
 /// Checks a service's spec without the cluster's state, in swarmkit's order and words
 /// (manager/controlapi/service.go).
 public final class ServiceRules {
-    private static final Pattern DNS_NAME = Pattern.compile("[a-zA-Z0-9](?:[-_]*[A-Za-z0-9]+)*");
+    private static final Pattern DNS_NAME = Pattern.compile("[a-zA-Z0-9](?:[-_A-Za-z0-9]*[A-Za-z0-9])?");
     private static final Pattern IMAGE = Pattern.compile(
             "(?:(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9.-]*[a-zA-Z0-9]|\\[[0-9a-fA-F:]+\\])(?::[0-9]+)?/)?"
                     + "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*(?:/[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*)*"
                     + "(?::\\w[\\w.-]{0,127})?(?:@[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,})?");
+    /// More than the longest name with a tag and a digest. [#IMAGE] needs stack for each part of a name.
+    private static final int IMAGE_CHARACTERS_MAX = 600;
+
     private static final long LEAST_CPU = 1_000_000;
     static final long LEAST_MEMORY = 4L << 20;
     private static final int MOST_SWAPPINESS = 100;
@@ -142,7 +145,8 @@ public final class ServiceRules {
         if (container.image().isEmpty()) {
             throw ApiRefusal.invalid("ContainerSpec: image reference must be provided");
         }
-        if (!IMAGE.matcher(container.image()).matches()) {
+        if (container.image().length() > IMAGE_CHARACTERS_MAX
+                || !IMAGE.matcher(container.image()).matches()) {
             throw ApiRefusal.invalid(
                     "ContainerSpec: \"%s\" is not a valid repository/tag".formatted(container.image()));
         }

@@ -3,10 +3,15 @@ package io.panal.core.health;
 import io.panal.core.access.StackMemory;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Problem;
+import io.panal.core.model.Stored;
+import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import io.panal.core.text.Sizes;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Finds the stacks whose deployers can add little more, because of [StackMemory].
 final class MemoryProblems {
@@ -30,20 +35,37 @@ final class MemoryProblems {
                         .findFirst()
                         .map(Problem.Subject::of)
                         .orElse(Problem.Subject.SWARM);
-                problems.add(Problem.of(subject, warn(cause, "memory/" + stack, observation)));
+                problems.add(Problem.of(subject, warn(cause, "memory/" + stack, findLastChange(stack, observation))));
             }
         }
         if (memory.isExhausted(view) && view.stacksWithDeployers().findAny().isPresent()) {
             String cause = "the swarm's objects fill their %s of a manager's memory, so no deployer can add any"
                     .formatted(Sizes.decimal(memory.stateBytes()));
-            problems.add(Problem.of(Problem.Subject.SWARM, warn(cause, "memory", observation)));
+            problems.add(Problem.of(
+                    Problem.Subject.SWARM,
+                    warn(
+                            cause,
+                            "memory",
+                            view.stacksWithDeployers()
+                                    .map(stack -> findLastChange(stack, observation))
+                                    .max(Comparator.naturalOrder())
+                                    .orElseThrow())));
         }
         return problems;
     }
 
-    private static Condition warn(String cause, String subject, Observation observation) {
+    /// Returns when the stack last got an object or a deployer, which is probably when it became full.
+    private static Instant findLastChange(String stack, Observation observation) {
+        return Stream.<Kind<?>>of(Kind.SERVICE, Kind.SECRET, Kind.CONFIG, Kind.USER)
+                .<Stored<?>>flatMap(kind -> observation.view().inStack(kind, stack).stream())
+                .map(object -> observation.dated(object.meta().createdAt()))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    private static Condition warn(String cause, String subject, Instant since) {
         return Condition.warning(Condition.Kind.SERVICES, cause, REMEDY)
                 .withSubject(subject)
-                .withSince(observation.now());
+                .withSince(since);
     }
 }

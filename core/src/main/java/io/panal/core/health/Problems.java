@@ -44,6 +44,7 @@ public final class Problems {
         all.addAll(checked(Kind.SERVICES, ReleaseProblems::of, seen));
         all.addAll(checked(Kind.SERVICES, FenceProblems::of, seen));
         all.addAll(checked(Kind.SERVICES, MemoryProblems::of, seen));
+        all.addAll(checked(Kind.SERVICES, PrivilegeProblems::of, seen));
         all.addAll(checked(Kind.SERVICES, MemberProblems::of, seen));
         all.addAll(checked(Kind.VOLUMES, VolumeProblems::of, seen));
         all.addAll(checked(Kind.VOLUMES, StandbyProblems::of, seen));

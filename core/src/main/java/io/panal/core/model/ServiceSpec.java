@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.panal.core.codec.HeapSize;
 import io.panal.core.setting.LabelPlace;
+import io.panal.core.setting.Setting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +28,9 @@ public record ServiceSpec(
     /// Docker's defaults for a missing update configuration (Docker 20.10, `insertDefaults=true`).
     public static final UpdateConfig DEFAULT_UPDATE = new UpdateConfig(
             1, Optional.empty(), FailureAction.PAUSE, Optional.of(Duration.ofSeconds(5)), 0, Order.STOP_FIRST);
+
+    /// What an entry of a list in a volume's label counts for. The label is parsed again at each change of the volume.
+    private static final int VOLUME_LABEL_ENTRY_VALUES = 10;
 
     public ServiceSpec {
         labels = Labels.of(labels, LabelPlace.SERVICE);
@@ -100,7 +104,14 @@ public record ServiceSpec(
 
     /// Measures the spec together with what the parser of its labels has made of them.
     public HeapSize measure() {
-        return HeapSize.of(this, extensions(), routeClaim());
+        HeapSize size = HeapSize.of(this, extensions(), routeClaim());
+        long listEntries = mounts().stream()
+                .flatMap(mount -> mount.volumeLabels().entrySet().stream())
+                .filter(label -> label.getKey().startsWith(Setting.PREFIX))
+                .mapToLong(label ->
+                        label.getValue().chars().filter(letter -> letter == ',').count())
+                .sum();
+        return new HeapSize(size.bytes(), size.values() + VOLUME_LABEL_ENTRY_VALUES * listEntries);
     }
 
     ServiceSpec withReplicas(long count) {

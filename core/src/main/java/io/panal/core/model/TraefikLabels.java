@@ -116,6 +116,13 @@ final class TraefikLabels {
         if (routers.size() > ROUTERS_MAX) {
             return new RouteClaim(List.of(), true, "it has more than %d routers".formatted(ROUTERS_MAX), List.of());
         }
+        int work = 0;
+        for (Map<String, String> router : routers.values()) {
+            work += TraefikRule.measureWork(router.getOrDefault("rule", ""));
+            if (work > TraefikRule.WORK_MAX) {
+                return new RouteClaim(List.of(), true, "its rules combine too many hosts and paths", List.of());
+            }
+        }
         dropPlainRouters(hasDashboard);
         if (routers.isEmpty() && TraefikMiddleware.allOf(labels).isEmpty()) {
             problems.add(

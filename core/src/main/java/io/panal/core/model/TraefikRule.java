@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -16,6 +18,8 @@ final class TraefikRule {
     private static final int EXPRESSION_CHARACTERS_MAX = 500;
     private static final int DEPTH_MAX = 20;
     private static final int MATCHES_MAX = 200;
+    /// The matches that all rules of one service may create while they are read. Each `&&` multiplies them.
+    static final int WORK_MAX = 1_000;
 
     /// Empty parts match all.
     private record Match(String host, String path) {
@@ -27,15 +31,34 @@ final class TraefikRule {
     private final List<List<String>> vagueHosts = new ArrayList<>();
     private boolean isUnderstood = true;
 
-    TraefikRule(String text, int port) {
+    private int work;
+
+    private TraefikRule(String text) {
         TOKEN.matcher(text).results().forEach(token -> tokens.add(token.group()));
+    }
+
+    /// Returns how many matches the reading of a rule creates. It stops soon after [#WORK_MAX].
+    static int measureWork(String text) {
+        var rule = new TraefikRule(text);
+        var _ = rule.any(0);
+        return rule.work;
+    }
+
+    TraefikRule(String text, int port) {
+        this(text);
+        Set<String> described = new TreeSet<>();
         for (Match match : any(0)) {
+            if (match.host().startsWith("^") && described.contains(match.host())) {
+                continue;
+            }
             try {
                 routes.add(Route.written(match.host(), match.path(), port));
             } catch (IllegalArgumentException _) {
                 isUnderstood = false;
                 // No route has a name without a domain.
-                if (!text.isEmpty() && !match.host().matches("(?!localhost$)[\\w-]+")) {
+                if (!text.isEmpty()
+                        && described.add(match.host())
+                        && !match.host().matches("(?!localhost$)[\\w-]+")) {
                     vagueHosts.add(words(match.host()));
                 }
             }
@@ -84,13 +107,14 @@ final class TraefikRule {
         List<Match> matches = term(depth);
         while (take("&&")) {
             List<Match> others = term(depth);
-            matches = (long) matches.size() * others.size() > MATCHES_MAX
+            matches = (long) matches.size() * others.size() > MATCHES_MAX || work > WORK_MAX
                     ? unknown()
                     : matches.stream()
                             .flatMap(one -> others.stream()
                                     .map(other ->
                                             new Match(only(one.host(), other.host()), only(one.path(), other.path()))))
                             .toList();
+            work += matches.size();
         }
         return matches;
     }
@@ -134,6 +158,7 @@ final class TraefikRule {
                         default -> unknown();
                     });
         }
+        work += matches.size();
         return matches.isEmpty() ? unknown() : matches;
     }
 

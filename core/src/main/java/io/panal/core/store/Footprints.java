@@ -49,6 +49,9 @@ public final class Footprints {
     /// Each container has a copy of its spec. One node is expected to run at most so many tasks of a service.
     private static final int TASKS_OF_NODE_MAX = 100;
 
+    /// The least that the name of a spec's image counts for, together with its copy in a label.
+    private static final int IMAGE_NAMES_BYTES = 400;
+
     private final Keyed<Entry> byObject;
     private final Keyed<Footprint> byStack;
     private final Footprint total;
@@ -155,6 +158,14 @@ public final class Footprints {
 
     private static <T extends Entry> Optional<T> as(Class<T> type, Optional<Entry> entry) {
         return entry.filter(type::isInstance).map(type::cast);
+    }
+
+    /// Measures a spec so that all usual names of images count the same: a full stack must take a new tag or digest.
+    private static HeapSize measureWithAnyImage(ServiceSpec spec) {
+        HeapSize size = spec.measure();
+        int names = spec.taskTemplate().image().length()
+                + spec.labels().getOrDefault("com.docker.stack.image", "").length();
+        return new HeapSize(size.bytes() + Math.max(0, IMAGE_NAMES_BYTES - names), size.values());
     }
 
     private static String stackOf(Map<String, String> labels) {
@@ -325,7 +336,7 @@ public final class Footprints {
         }
 
         private Footprint measureSpec(ServiceSpec spec, boolean isConfined) {
-            HeapSize size = spec.measure();
+            HeapSize size = measureWithAnyImage(spec);
             TaskFileSizes files = measureFiles(spec.taskTemplate(), spec.labels());
             long fixedTemplates = measureTemplates(spec, files, 0);
             long templates = measureTemplates(spec, files, 1);

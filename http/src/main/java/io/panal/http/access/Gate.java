@@ -187,6 +187,7 @@ public final class Gate {
         }
         requireRight(caller, asked, object);
         caller.labelFilters = labelFilters(call);
+        requireSimplePatterns(call);
         if (caller.isAudited() && audit.isOverBudget(caller.name())) {
             throw new HttpRefusal(
                     429, "user %s has made too many changes: try again in a minute".formatted(caller.name()));
@@ -201,6 +202,15 @@ public final class Gate {
         }
         String id = object.get().id().value();
         return new Call(call.exchange(), call.version(), operation.path(id), Map.of("id", id));
+    }
+
+    /// Refuses a user's filters whose regular expressions could backtrack for long.
+    private static void requireSimplePatterns(Call call) throws HttpRefusal {
+        if (!Filters.of(call.query()).hasOnlySimplePatterns()) {
+            throw new HttpRefusal(
+                    400,
+                    "a user's filters for names and ids may have no `(` or `{`, and two of `*`, `+` and `?` in all: give several filters, or filter the output");
+        }
     }
 
     private static List<String> labelFilters(Call call) throws HttpRefusal {

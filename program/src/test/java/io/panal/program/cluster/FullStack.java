@@ -308,14 +308,17 @@ final class FullStack {
     /// Updates a service to the largest size of its shape that the leader takes.
     private void inflate(String service, LargeSpecs.Shape shape) {
         for (int size = StackLimit.SPEC_VALUES.max() - 100; size > 1; size /= 2) {
-            long version = inspect("/services/" + service).at("/Version/Index").asLong();
-            if (post(
-                            "/services/%s/update?deployment=d%d&version=%d".formatted(service, deployments, version),
-                            buildSpec(service, shape.inflation(), size))
-                    .isSuccess()) {
+            if (update(service, "", shape.inflation(), size).isSuccess()) {
                 return;
             }
         }
+    }
+
+    Reply update(String service, String query, LargeSpecs.Inflation inflation, int size) {
+        long version = inspect("/services/" + service).at("/Version/Index").asLong();
+        return post(
+                "/services/%s/update?deployment=d%d&version=%d%s".formatted(service, deployments, version, query),
+                buildSpec(service, inflation, size));
     }
 
     private JsonNode inspect(String path) {

@@ -2,10 +2,15 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.access.StackMemory;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.store.Footprint;
+import io.panal.core.store.StackHistory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -66,6 +71,106 @@ class LeaderBudgetTest {
         assertThat(leader.view.version()).isEqualTo(version);
         assertThat(leader.listProblems()).anyMatch(cause -> cause.startsWith("stack s0 takes 6.3"));
         stacks.get(1).createFile("config", "c", "x".repeat(950_000)).require();
+    }
+
+    @Test
+    void aStackBeyondItsShareTakesAnotherImageAndItsRollback() {
+        stack.create(LeaderBudgetTest::addVariables, 3).require();
+        for (int number = 0; number < 6; number++) {
+            String config = "{'Name':'s0_%d','Labels':{'%s':'s0'},'Data':'%s'}"
+                    .formatted(number, Deployment.STACK, "eHh4".repeat(300_000));
+            leader.send(Optional.empty(), "POST", "/configs/create", config.replace('\'', '"'))
+                    .require();
+        }
+
+        assertThat(stack.update("s0_w1", "", LeaderBudgetTest::addVariables, 4).status())
+                .isEqualTo(403);
+        stack.update(
+                        "s0_w1",
+                        "",
+                        (spec, size) -> {
+                            addVariables(spec, size);
+                            spec.withObject(LargeSpecs.CONTAINER).put("Image", "web:1.10");
+                        },
+                        3)
+                .require();
+        stack.update("s0_w1", "", LeaderBudgetTest::addVariables, 1).require();
+        stack.update("s0_w1", "&rollback=previous", LeaderBudgetTest::addVariables, 1)
+                .require();
+    }
+
+    @Test
+    void aPrivilegedServiceInADeployersStackIsListed() {
+        String spec =
+                "{'Name':'s0_agent','Labels':{'%s':'s0'},'TaskTemplate':{'ContainerSpec':{'Image':'a','CapabilityAdd':['ALL']}}}"
+                        .formatted(Deployment.STACK);
+        leader.send(Optional.empty(), "POST", "/services/create", spec.replace('\'', '"'))
+                .require();
+
+        assertThat(leader.listProblems()).anyMatch(cause -> cause.startsWith("service s0_agent is privileged"));
+    }
+
+    @Test
+    void rulesThatMultiplyAndOversizedLabelsAreRefusedBeforeTheyAreBuilt() {
+        String paths = "(" + String.join("||", Collections.nCopies(14, "Path(`/`)")) + ")";
+        LargeSpecs.Inflation routers = (spec, count) -> IntStream.range(0, count)
+                .forEach(number -> spec.withObject("/Labels")
+                        .put(
+                                "traefik.http.routers.r%d.rule".formatted(number),
+                                "HostRegexp(`" + "a.".repeat(248) + "`)&&" + paths + "&&" + paths));
+        stack.create(routers, 1);
+        leader.costs.clear();
+
+        for (int count : List.of(4, 10, 70, 100, 1_500)) {
+            assertThat(stack.create(routers, count).status()).isEqualTo(403);
+        }
+
+        assertThat(leader.costliest().bytes()).isLessThan(20_000_000);
+    }
+
+    @Test
+    void updatesOfAFullStackPileUpNoRevisions() {
+        LargeSpecs.Inflation large = (spec, version) -> {
+            spec.withArray(LargeSpecs.CONTAINER + "/Env").add("A=" + version + "a".repeat(62_000));
+            spec.withArray("/TaskTemplate/Placement/Constraints").add("node.hostname==none");
+        };
+        IntStream.range(0, 25).forEach(_ -> stack.create(large, 0));
+
+        for (int version = 1; version <= 6; version++) {
+            for (Service service : leader.view.servicesOfStack(stack.name)) {
+                stack.update(service.spec().name(), "", large, version);
+            }
+        }
+
+        assertThat(leader.view.footprints().ofStack(stack.name).objectBytes())
+                .isLessThan(StackMemory.of(leader.view).shareBytes() * 5 / 4);
+    }
+
+    @Test
+    void theOptionsOfAFileCountAsItsSpec() {
+        String config =
+                "{'Name':'s0_a','Labels':{'%s':'s0'},'Data':'eA==','Templating':{'Name':'','Options':{'a':'%s'}}}"
+                        .formatted(Deployment.STACK, "a".repeat(100_000));
+
+        assertThat(leader.send(leader.view.userNamed("user0"), "POST", "/configs/create", config.replace('\'', '"'))
+                        .body()
+                        .toString())
+                .contains("more than 64 KiB");
+    }
+
+    @Test
+    void aDeniedRequestLeavesAnotherStacksHistoryAlone() {
+        stack.create(LeaderBudgetTest::addVariables, 1).require();
+
+        FullStack.Reply refusal =
+                stacks.get(1).create((spec, _) -> spec.withObject("/Labels").put(Deployment.STACK, stack.name), 1);
+
+        assertThat(refusal.status()).isEqualTo(403);
+        assertThat(new StackHistory(stack.name, leader.view)
+                        .releases()
+                        .getFirst()
+                        .refused())
+                .isEmpty();
     }
 
     @Test

@@ -107,6 +107,13 @@ class UsersIT {
                 .must();
     }
 
+    @Test
+    void aUsersFiltersTakeOnlySimplePatterns() {
+        assertThat(panal("ana", "network ls -f name=^blog.*b$").must()).contains("blog_web");
+        assertThat(panal("ana", "network ls -f name=(blog)").said()).contains("may have no `(`");
+        assertThat(panal("root", "network ls -f name=(blog)").must()).contains("blog_web");
+    }
+
     private String task() {
         return panal("root", "service ps --no-trunc -f desired-state=running --format {{.Name}}.{{.ID}} blog_web")
                 .must();

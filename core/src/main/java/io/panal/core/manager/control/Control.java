@@ -27,11 +27,19 @@ public final class Control {
     private static Response applyWithinShare(
             Command.OfUser request, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         Turn trial = turn.trial();
-        Response response = checked(request, trial, members, unclaimed);
+        Response response = turn.view()
+                .users()
+                .find(request.user())
+                .flatMap(user -> CommandSize.refusal(request.command(), user, turn.view()))
+                .orElseGet(() -> checked(request, trial, members, unclaimed));
         Optional<String> excess = turn.view()
                 .users()
                 .find(request.user())
-                .flatMap(user -> StackMemory.refusal(user, turn.view(), trial.view()));
+                .flatMap(user -> StackMemory.refusal(
+                        user,
+                        request.command() instanceof Command.UpdateService update && update.rollback(),
+                        turn.view(),
+                        trial.view()));
         if (excess.isPresent()) {
             return new Response.Denied(excess.get());
         }

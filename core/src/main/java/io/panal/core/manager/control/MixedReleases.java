@@ -9,11 +9,13 @@ import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TraefikFiles;
+import io.panal.core.setting.Grant;
 import io.panal.core.setting.Setting;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Refuses commands that some nodes of the swarm are too old to understand.
@@ -21,6 +23,10 @@ public final class MixedReleases {
     /// A leader or a node of 0.2.0 would pass over these, and so break their promise.
     private static final List<Setting<?>> NEW_LABELS =
             List.of(Label.MAX_UNAVAILABLE, Label.PRE_STOP, Label.UPDATE_MAX_5XX, Label.BACKUP_CHECK_ANYWHERE);
+
+    private static final String ALL_GRANTS_HINT = Grant.OF_EARLIER_KEYS.stream()
+            .map(Grant::word)
+            .collect(Collectors.joining(",", ". Before 0.3.1, each deployer needs `--grant ", "`"));
 
     private MixedReleases() {}
 
@@ -39,7 +45,8 @@ public final class MixedReleases {
                         .findFirst()
                         .map(old -> new Response.Unsupported(
                                 "this needs Panal %s on all nodes, and %s runs %s: upgrade it first"
-                                        .formatted(needed, name(old), old.release()))));
+                                                .formatted(needed, name(old), old.release())
+                                        + (command instanceof Command.PutUser ? ALL_GRANTS_HINT : ""))));
     }
 
     /// The command in a form that a leader of release 0.2.0 carries out without a loss.

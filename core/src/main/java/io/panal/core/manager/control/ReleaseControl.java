@@ -16,6 +16,7 @@ final class ReleaseControl {
     static void record(Command command, Response response, View before, Turn turn) {
         boolean isDone = response instanceof Response.Done;
         switch (command) {
+            case Command.OfUser asked when !mayWriteHistory(asked, before) -> {}
             case Command.OfUser asked -> record(asked.command(), response, before, turn);
             case Command.CreateService create -> written(create.spec(), create.deployment(), response, before, turn);
             case Command.UpdateService update
@@ -33,6 +34,15 @@ final class ReleaseControl {
             when isDone -> pruned(before.networks().require(remove.id()), turn);
             case Command _ -> {}
         }
+    }
+
+    /// Returns false if the command's spec names another's stack. Its refusal must not fail that stack's release.
+    private static boolean mayWriteHistory(Command.OfUser request, View view) {
+        return MixedReleases.spec(request).stream()
+                .allMatch(spec -> view.users()
+                        .find(request.user())
+                        .filter(user -> user.rights().deploys(Stacks.of(spec.labels())))
+                        .isPresent());
     }
 
     private static void written(ServiceSpec spec, Optional<Deployment> by, Response response, View before, Turn turn) {

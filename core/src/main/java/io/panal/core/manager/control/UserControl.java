@@ -7,6 +7,7 @@ import io.panal.core.access.PrivilegedServices;
 import io.panal.core.access.RevivedSecrets;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Config;
+import io.panal.core.model.Label;
 import io.panal.core.model.Secret;
 import io.panal.core.model.User;
 import io.panal.core.model.UserAuthority;
@@ -71,17 +72,14 @@ final class UserControl {
         var deployer = new Deployer(user.get(), view);
         var grants = new GrantChecks(deployer);
         return switch (asked.command()) {
-            case Command.CreateService create ->
-                deployer.refusalOfSize(create)
-                        .or(() -> deployer.refusalToCreate(create.id(), create.spec(), unclaimed));
+            case Command.CreateService create -> deployer.refusalToCreate(create.id(), create.spec(), unclaimed);
             case Command.UpdateService update ->
                 view.services()
                         .find(update.id())
                         .flatMap(service -> deployer.refusalToChange(
                                 service,
                                 update.rollback() ? service.previousSpec().orElse(service.spec()) : update.spec(),
-                                unclaimed))
-                        .or(() -> deployer.refusalOfSize(update));
+                                unclaimed));
             case Command.RemoveService remove ->
                 view.services().find(remove.id()).flatMap(deployer::refusalToUse);
             case Command.RollBackStack back ->
@@ -116,6 +114,10 @@ final class UserControl {
                 grants.refusal(operationOf(request))
                         .or(() -> view.volumeNamed(name).flatMap(deployer::refusalToUse))
                         .or(() -> VolumeControl.refusalOfReach(name, request, deployer));
+            case Command.ChangeVolume change
+            when change.request() instanceof VolumeRequest.BackUp || change.request() instanceof VolumeRequest.Verify ->
+                Optional.of("only an administrator may name a repository in the command: give the volume the label "
+                        + Label.BACKUP_TO);
             case Command _ -> Optional.of("only an administrator may do this");
         };
     }

@@ -1,5 +1,6 @@
 package io.panal.core.manager.orchestrator;
 
+import io.panal.core.access.StackMemory;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
@@ -37,6 +38,13 @@ final class Reaper {
         long kept = view.cluster()
                 .flatMap(cluster -> cluster.spec().orchestration().taskHistoryRetentionLimit())
                 .orElse(DEFAULT_HISTORY);
+        // Ended tasks keep their revisions in the heap.
+        boolean lacksMemory = view.revisionsOf(service).size() > 1
+                && view.services()
+                        .find(service)
+                        .filter(owner -> StackMemory.isInFullStack(owner, view))
+                        .isPresent();
+        kept = lacksMemory && kept != 0 ? 1 : kept;
         if (kept >= 0) {
             Optional<Instant> updating = view.services().find(service).flatMap(Reaper::replacingSince);
             NavigableSet<Long> over = iterationsOver(service, kept, view);

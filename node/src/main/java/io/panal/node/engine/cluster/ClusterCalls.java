@@ -8,6 +8,7 @@ import io.panal.core.api.ChangedFields;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.CommandSize;
 import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Deployment;
@@ -82,7 +83,8 @@ public final class ClusterCalls {
             return;
         }
         StockDeployments.note(call, this::freshName);
-        respond(call, ServiceBodies.spelled(request(call, JsonBodies.text(call))));
+        ApiRequest request = request(call, JsonBodies.text(call));
+        respond(call, userWork.run(() -> ServiceBodies.spelled(request)));
     }
 
     /// Answers a request that may concern this host and the cluster.
@@ -159,6 +161,11 @@ public final class ClusterCalls {
 
     private Response submit(Command asked, View view) throws IOException {
         Caller caller = Caller.current();
+        Optional<Response> tooLarge =
+                caller.limited().flatMap(user -> userWork.run(() -> CommandSize.refusal(asked, user, view)));
+        if (tooLarge.isPresent()) {
+            return tooLarge.get();
+        }
         Command command = digests.added(asked);
         List<PortConfig> ports = List.of();
         if (command instanceof Command.CreateService create) {

@@ -1,0 +1,33 @@
+package io.panal.core.health;
+
+import io.panal.core.access.PrivilegedServices;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Label;
+import io.panal.core.model.Problem;
+import io.panal.core.store.View;
+import java.util.List;
+
+/// Finds the privileged services in deployers' stacks that no administrator has accepted, as after an upgrade.
+final class PrivilegeProblems {
+    private PrivilegeProblems() {}
+
+    static List<Problem> of(Observation observation) {
+        View view = observation.view();
+        return view.stacksWithDeployers()
+                .flatMap(stack -> view.servicesOfStack(stack).stream())
+                .filter(service -> !service.isConfined()
+                        && PrivilegedServices.warning(service.spec(), view).isPresent())
+                .map(service -> Problem.of(
+                        Problem.Subject.of(service),
+                        new Condition(
+                                Condition.Kind.SERVICES,
+                                "privileged",
+                                Condition.Severity.NOTE,
+                                observation.dated(service.meta().createdAt()),
+                                "service %s is privileged, and its stack has deployers, who may reach its node through it"
+                                        .formatted(service.spec().name()),
+                                "move it to a stack without deployers, or accept this with its label %s=true"
+                                        .formatted(Label.TRUST_DEPLOYERS))))
+                .toList();
+    }
+}
