@@ -121,7 +121,8 @@ class LeaderBudgetTest {
         stack.create(routers, 1);
         leader.costs.clear();
 
-        for (int count : List.of(4, 10, 70, 100, 1_500)) {
+        stack.create(routers, 4).require();
+        for (int count : List.of(10, 70, 100, 1_500)) {
             assertThat(stack.create(routers, count).status()).isEqualTo(403);
         }
 
