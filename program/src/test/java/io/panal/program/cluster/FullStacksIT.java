@@ -39,6 +39,9 @@ class FullStacksIT {
 
     private static final Duration SAMPLING_INTERVAL = Duration.ofMillis(500);
 
+    private static final String PROBE = """
+            {"Name":"%s","Mode":{"Replicated":{"Replicas":0}},"TaskTemplate":{"ContainerSpec":{"Image":"a"}}}""";
+
     private final Place place = Place.make();
     private int created;
 
@@ -110,36 +113,11 @@ class FullStacksIT {
         List<Long> requests = new ArrayList<>();
         List<Long> commands = new ArrayList<>();
         while (requests.size() < 20 || !deployers.stream().allMatch(Future::isDone)) {
-            String name = "probe" + ++created;
-            Stopwatch request = Stopwatch.started();
-            root.send(
-                            "POST",
-                            "/services/create",
-                            LargeSpecs.json(
-                                            "{'Name':'" + name
-                                                    + "','Mode':{'Replicated':{'Replicas':0}},'TaskTemplate':{'ContainerSpec':{'Image':'a'}}}")
-                                    .toString())
-                    .require();
-            requests.add(request.elapsed().toMillis());
-            root.send("DELETE", "/services/" + name, "").require();
-            Stopwatch command = Stopwatch.started();
-            Commands.run(
-                            Map.of(),
-                            List.of(
-                                    "docker",
-                                    "-H",
-                                    "unix://" + place.socket("one"),
-                                    "service",
-                                    "create",
-                                    "-d",
-                                    "--no-resolve-image",
-                                    "--replicas=0",
-                                    "--name",
-                                    name,
-                                    "a"))
-                    .must();
-            commands.add(command.elapsed().toMillis());
-            root.send("DELETE", "/services/" + name, "").require();
+            requests.add(timeCreation(
+                    root,
+                    name -> root.send("POST", "/services/create", PROBE.formatted(name))
+                            .require()));
+            commands.add(timeCreation(root, this::createWithDocker));
             Interrupts.runOrReturn(() -> Thread.sleep(SAMPLING_INTERVAL));
         }
         System.out.printf(
@@ -151,6 +129,24 @@ class FullStacksIT {
         for (Future<?> deployer : deployers) {
             assertThat(deployer).succeedsWithin(Duration.ZERO);
         }
+    }
+
+    /// Creates and removes a service, and returns the milliseconds that the creation took.
+    private long timeCreation(FullStack.Api root, Consumer<String> creation) {
+        String name = "probe" + ++created;
+        Stopwatch stopwatch = Stopwatch.started();
+        creation.accept(name);
+        long millis = stopwatch.elapsed().toMillis();
+        root.send("DELETE", "/services/" + name, "").require();
+        return millis;
+    }
+
+    private void createWithDocker(String name) {
+        String command = "docker -H unix://%s service create -d --no-resolve-image --replicas=0 --name %s a";
+        Commands.run(
+                        Map.of(),
+                        List.of(command.formatted(place.socket("one"), name).split(" ")))
+                .must();
     }
 
     private static String summarize(List<Long> millis) {
