@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,13 @@ import org.jspecify.annotations.Nullable;
 public final class Session implements ClientSession, AutoCloseable {
     private static final String OWN_SOCKET = "/run/panal/docker.sock";
     private static final String DOCKER_SOCKET = "/var/run/docker.sock";
+    /// Any of these paths shows that the daemon is installed, also while it is stopped and has no socket.
+    private static final List<String> DAEMON_PATHS = List.of(
+            OWN_SOCKET,
+            "/usr/lib/systemd/system/panal.service",
+            "/etc/systemd/system/panal.service",
+            "/etc/panal/daemon.json",
+            "/var/lib/panal");
 
     private final Map<String, String> environment;
     private final Streams streams;
@@ -230,9 +238,13 @@ public final class Session implements ClientSession, AutoCloseable {
         }
     }
 
-    /// The default daemon.
+    /// Returns the default daemon's address: Docker's only on a host that has nothing of Panal's daemon.
     public String usualHost() {
-        boolean ours = Files.exists(Path.of(OWN_SOCKET)) || !Files.exists(Path.of(DOCKER_SOCKET));
+        return defaultHost(path -> Files.exists(Path.of(path)));
+    }
+
+    static String defaultHost(Predicate<String> exists) {
+        boolean ours = DAEMON_PATHS.stream().anyMatch(exists) || !exists.test(DOCKER_SOCKET);
         return "unix://" + (ours ? OWN_SOCKET : DOCKER_SOCKET);
     }
 
