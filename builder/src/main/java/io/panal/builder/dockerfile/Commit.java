@@ -40,6 +40,7 @@ public record Commit(String comment, String author, List<String> changes, List<S
         // The image's name may belong to another image now.
         StoredImage image = containers.images().describe(container.image());
         ImageDraft draft = ImageDraft.of(containers.images(), image);
+        draft.recordParent(image.configuration().id());
         container.plan().labels().forEach(draft::label);
         settings.forEach(each -> take(draft, each));
         change(draft, String.join(" ", container.plan().process().command().orElse(List.of())));

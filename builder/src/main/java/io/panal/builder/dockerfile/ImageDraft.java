@@ -165,4 +165,9 @@ final class ImageDraft {
     ObjectNode document() {
         return document;
     }
+
+    /// Records the id of the image that a committed container was created from.
+    void recordParent(String id) {
+        document.put("parent", id);
+    }
 }

@@ -259,6 +259,9 @@ public final class ArchiveLoad {
                     .orElseThrow(() -> new IOException("no image for %s in %s".formatted(platform, entry.digest())));
             all.add(unchanged(image, tags(image.name().stream().toList())));
         }
+        if (all.isEmpty()) {
+            throw new IOException("invalid archive: its index.json lists no image");
+        }
         return all;
     }
 

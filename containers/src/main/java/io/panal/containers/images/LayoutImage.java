@@ -9,14 +9,51 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// An image in an archive's OCI layout, with the documents that a registry had for it.
 ///
 /// @param name its full name in the layout, if it has one
 /// @param root what its digest names: the manifest, or the index that lists it
 record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest) {
-    /// The entries of `index.json`; empty without that file.
+    private static final List<String> IMAGE_CONFIGURATIONS =
+            List.of(MediaType.OCI_CONFIG, MediaType.DOCKER_CONFIG, "application/octet-stream", "");
+    /// Matches the tag of an index that lists an image's referrers (OCI distribution, "Referrers Tag Schema").
+    private static final Pattern REFERRERS_TAG = Pattern.compile("(?:^|:)sha256-[0-9a-f]{64}$");
+
+    /// Returns the entries of `index.json` without signatures and other artifacts; empty without that file.
     static List<Descriptor> entries(ArchiveFiles files) throws IOException {
+        List<Descriptor> images = new ArrayList<>();
+        for (Descriptor entry : allEntries(files)) {
+            if (!isArtifact(files, entry)) {
+                images.add(entry);
+            }
+        }
+        return images;
+    }
+
+    private static boolean isArtifact(ArchiveFiles files, Descriptor entry) throws IOException {
+        if (entry.annotations().containsKey("io.containerd.manifest.subject")) {
+            return true;
+        }
+        if (!isIn(files, entry)) {
+            return false;
+        }
+        return switch (read(files, entry)) {
+            // Signatures of cosign and attestations have the configuration of an image, and JSON as layers.
+            case Manifest.Image image ->
+                !IMAGE_CONFIGURATIONS.contains(image.config().mediaType())
+                        || image.layers().stream()
+                                .anyMatch(layer -> layer.mediaType().endsWith("json"));
+            case Manifest.Index index ->
+                index.subject().isPresent()
+                        || REFERRERS_TAG
+                                .matcher(entry.annotations().getOrDefault("org.opencontainers.image.ref.name", ""))
+                                .find();
+        };
+    }
+
+    private static List<Descriptor> allEntries(ArchiveFiles files) throws IOException {
         return files.find("index.json").isPresent()
                         && Manifest.parse(files.document("index.json"), MediaType.OCI_INDEX)
                                 instanceof Manifest.Index index

@@ -260,4 +260,51 @@ class SaveTest {
                         .err())
                 .contains("archive/tar: invalid tar header");
     }
+
+    @Test
+    void aSignatureBesideAnImageIsSkipped() throws Exception {
+        made("signed");
+        String id = id("signed:2");
+        run(directory, "tar", "-xf", saved("signed:2").toString());
+        docker("rmi", "signed:2");
+        run(directory, "sh", "-c", """
+                set -e
+                blob() {
+                    sum=$(printf %s "$2" | sha256sum | cut -c1-64)
+                    printf %s "$2" > blobs/sha256/$sum
+                    printf '{"mediaType":"application/vnd.%s+json","digest":"sha256:%s","size":%s}' $1 $sum ${#2}
+                }
+                image=$(sed 's/.*"manifests":.//; s/].*//' index.json)
+                layer=$(blob dev.sigstore.bundle.v0.3 '{"a":1}')
+                signature=$(blob oci.image.manifest.v1 \\
+                    '{"schemaVersion":2,"config":'$(blob oci.empty.v1 {})',"layers":['$layer'],"subject":'"$image}")
+                echo '{"schemaVersion":2,"manifests":['"$signature,$image]}" > index.json
+                tar -cf signed.tar blobs index.json oci-layout
+                """);
+
+        assertThat(docker("load", "-i", directory.resolve("signed.tar").toString()))
+                .isEqualTo(new StockDocker.Outcome(0, "Loaded image: signed:2\n", ""));
+        assertThat(id("signed:2")).isEqualTo(id);
+    }
+
+    @Test
+    void aCommitNamesItsOwnParentAmongImagesWithTheSameLayers() throws Exception {
+        made("twin");
+        run(directory, "tar", "-xf", saved("twin:2").toString());
+        run(directory, "sh", "-c", """
+                set -e
+                sed 's/^{/{"variant":"",/' blobs/sha256/%1$s > twin.json
+                sed -i 's,blobs/sha256/%1$s,twin.json,; s/twin:2/twin:3/' manifest.json
+                tar -cf twin.tar blobs twin.json manifest.json
+                """.formatted(id("twin:2").replace("sha256:", "")));
+        docker("load", "-i", directory.resolve("twin.tar").toString());
+        assertThat(id("twin:3")).isNotEmpty().isNotEqualTo(id("twin:2"));
+
+        for (String parent : new String[] {"twin:2", "twin:3"}) {
+            String container = docker("create", parent, "true").out().strip();
+            String child = docker("commit", container).out().strip();
+            docker("rm", container);
+            assertThat(docker("history", "-q", "--no-trunc", child).out()).startsWith(child + "\n" + id(parent));
+        }
+    }
 }

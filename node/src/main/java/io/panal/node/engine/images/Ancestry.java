@@ -27,10 +27,16 @@ final class Ancestry {
     private final Set<String> parents = new HashSet<>();
 
     private final Set<String> cached = new HashSet<>();
+    private final Map<String, ImageJson.Shown> imagesById = new HashMap<>();
+    /// For each image, the id that its last commit has recorded, because several images can have one history.
+    private final Map<String, String> recordedParents = new HashMap<>();
 
     Ancestry(ImageStore store, List<ImageJson.Shown> all) throws ContainersException {
         for (ImageJson.Shown each : all) {
-            JsonNode history = history(store, each);
+            JsonNode configuration = configuration(store, each);
+            JsonNode history = configuration.path("history");
+            imagesById.put(id(each), each);
+            recordedParents.put(id(each), configuration.path("parent").asString(""));
             if (history.path(history.size() - 1).path("comment").asString("").equals(BuildHistory.CACHED)) {
                 cached.add(id(each));
             }
@@ -57,9 +63,9 @@ final class Ancestry {
         return steps;
     }
 
-    private static JsonNode history(ImageStore store, ImageJson.Shown image) throws ContainersException {
+    private static JsonNode configuration(ImageStore store, ImageJson.Shown image) throws ContainersException {
         try {
-            return ConfigurationDocument.read(store.source(image.image())).path("history");
+            return ConfigurationDocument.read(store.source(image.image()));
         } catch (ContainersException failed) {
             if (failed.reason() == ContainersException.Reason.UNAVAILABLE) {
                 throw failed;
@@ -80,10 +86,17 @@ final class Ancestry {
         List<Optional<ImageJson.Shown>> line = new ArrayList<>();
         boolean isCached = isCached(image);
         for (String step : steps.getOrDefault(id(image), List.of()).reversed()) {
-            Optional<ImageJson.Shown> ancestor = isCached ? Optional.empty() : Optional.ofNullable(images.get(step));
+            Optional<ImageJson.Shown> ancestor = isCached ? Optional.empty() : ancestorAt(step, image);
             line.add(line.isEmpty() ? Optional.of(image) : ancestor);
         }
         return line;
+    }
+
+    private Optional<ImageJson.Shown> ancestorAt(String step, ImageJson.Shown image) {
+        String recorded = recordedParents.getOrDefault(id(image), "");
+        List<String> recordedSteps = steps.getOrDefault(recorded, List.of());
+        boolean isRecorded = !recordedSteps.isEmpty() && recordedSteps.getLast().equals(step);
+        return Optional.ofNullable(isRecorded ? imagesById.get(recorded) : images.get(step));
     }
 
     Optional<ImageJson.Shown> parent(ImageJson.Shown image) {
