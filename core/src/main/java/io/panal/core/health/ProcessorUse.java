@@ -21,6 +21,8 @@ import java.util.TreeMap;
 public record ProcessorUse(double capacity, double idleCores, Share host, Share containers, List<Tenant> tenants) {
     private static final double NEARLY_ALWAYS = 0.9;
     private static final double MOSTLY = 0.5;
+    /// A container that uses fewer cores is not the cause of a shortage, and a limit below that would stall it.
+    private static final double HOG_CORES_MIN = 0.05;
 
     /// @param waiting the part of the time in which some process has waited, also at a limit
     /// @param limited the part of the time in which its own limit was used up
@@ -71,9 +73,10 @@ public record ProcessorUse(double capacity, double idleCores, Share host, Share 
     }
 
     private Condition shortage() {
+        boolean isStarvedByOthers = host.limited() < MOSTLY && host.cores() < capacity * 0.75;
         String supply = host.limited() >= MOSTLY
                 ? "this machine is held at its limit of %s cores".formatted(cores(capacity))
-                : host.cores() < capacity * 0.75
+                : isStarvedByOthers
                         ? "this machine gets %s of its %s cores, which it shares with others"
                                 .formatted(cores(host.cores()), cores(capacity))
                         : "its %s cores are busy".formatted(cores(capacity));
@@ -86,8 +89,13 @@ public record ProcessorUse(double capacity, double idleCores, Share host, Share 
         if (largest.isPresent() && containers.cores() >= host.cores() / 3) {
             List<Tenant> hogs = largest.get().getValue();
             Tenant hog = hogs.getFirst();
+            // What a server gets on a starved host says nothing about what it needs, and the limit would stay.
+            boolean isVictim = isStarvedByOthers && hogs.stream().anyMatch(Tenant::isServer);
+            if (isVictim || used(hogs) / hogs.size() < HOG_CORES_MIN) {
+                return shortage(supply, Cure.ADD_PROCESSORS.text());
+            }
             // A power of two keeps the cure the same while the figures vary.
-            String limit = cores(Math.max(0.01, powerOfTwo(used(hogs) / hogs.size() * 0.7)));
+            String limit = cores(powerOfTwo(used(hogs) / hogs.size() * 0.7));
             return shortage(
                     "%s; %s uses the most, %s".formatted(supply, largest.get().getKey(), cores(used(hogs))),
                     hog.service().isEmpty()

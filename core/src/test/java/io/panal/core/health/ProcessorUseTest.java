@@ -3,6 +3,7 @@ package io.panal.core.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.health.ProcessorUse.Share;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Cure;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -36,6 +37,15 @@ class ProcessorUseTest {
                         .collect(Collectors.joining("\n")))
                 .as(state)
                 .matches(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.01, true", "0.01, false", "0.3, true"})
+    void aVictimOfOtherMachinesGetsNoLimit(double cores, boolean isServer) {
+        var share = new Share(cores, 1, 0);
+        var use = new ProcessorUse(2, 0, share, share, List.of(new ProcessorUse.Tenant("db.1", "db", isServer, share)));
+
+        assertThat(use.conditions()).extracting(Condition::cure).containsExactly(Cure.ADD_PROCESSORS.text());
     }
 
     private static Share share(String numbers) {
