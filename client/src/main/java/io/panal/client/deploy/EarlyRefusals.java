@@ -8,6 +8,7 @@ import io.panal.compose.stack.StackPlan;
 import io.panal.compose.tree.Problem;
 import io.panal.core.access.Operation;
 import io.panal.core.model.Cluster.ClusterSpec;
+import io.panal.core.model.Label;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Settings;
 import java.io.IOException;
@@ -196,6 +197,18 @@ final class EarlyRefusals {
             if (existing != null && !existing.strings("Labels").equals(network.strings("Labels"))) {
                 remarks.add("network %s keeps its labels %s: a network cannot be changed"
                         .formatted(network.text("Name"), existing.strings("Labels")));
+            }
+        }
+        for (JsonObject spec : target.services()) {
+            JsonObject existing = present.services().getOrDefault(spec.text("Name"), JsonObject.empty());
+            boolean asksForZero = spec.has("Mode.Replicated.Replicas") && spec.number("Mode.Replicated.Replicas") == 0;
+            if (asksForZero
+                    && spec.strings("Labels").containsKey(Label.SCALE_MAX.key())
+                    && existing.has("Spec")
+                    && !existing.isTrue("Stopped")) {
+                remarks.add(
+                        "service %1$s scales by load, so `replicas: 0` does not stop it: `panal service scale %1$s=0` does"
+                                .formatted(spec.text("Name")));
             }
         }
         return remarks;

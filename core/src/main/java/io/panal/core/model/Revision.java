@@ -14,7 +14,8 @@ import java.util.Optional;
 /// @param registryAuth the credentials for pulling the image; base 64, as the client sent it; empty if none
 /// @param managerDigest the digest of the image that a manager had under the spec's tag, for nodes that get none
 ///     from a registry; empty if the spec has a digest or the manager had no such image
-/// @param isPrepared whether a task that is gone has run the `pre_start` commands that run once
+/// @param isPrepared whether a task that is gone has run the `pre_start` commands that run once, and passed
+///     its dependencies
 /// @param history present if it belongs to no service, and only carries an entry of a stack's history
 public record Revision(
         Id<Revision> id,

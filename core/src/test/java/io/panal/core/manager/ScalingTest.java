@@ -255,4 +255,32 @@ class ScalingTest {
                 .isEqualTo(usual(kept).taskTemplate());
         assertThat(count()).isZero();
     }
+
+    @Test
+    void aSleepingServiceWakesAlthoughALaterRunOfItsJobHasFailed() {
+        Id<Service> job = cluster.create(migration("done:1"));
+        String labels =
+                USUAL + " io.panal.depends-on={\\'job\\':{\\'condition\\':\\'service_completed_successfully\\'}}";
+        web = cluster.create(spec(labels, "web:1", "", ""));
+        load(0, 70);
+        assertThat(cluster.view.tasksOf(web)).isEmpty();
+        cluster.update(job, migration("bad:1"));
+        load(0, 5);
+
+        load(1, 3);
+        assertThat(cluster.running(web)).hasSize(1);
+
+        load(0, 70);
+        cluster.update(web, spec(labels, "web:2", "", ""));
+        load(1, 3);
+        assertThat(cluster.running(web)).as("a new version still waits").isEmpty();
+    }
+
+    private static ServiceSpec migration(String image) {
+        String json = """
+                {"Name": "job", "Mode": {"ReplicatedJob": {}},
+                 "TaskTemplate": {"ContainerSpec": {"Image": "%s"}, "RestartPolicy": {"Condition": "none"}}}
+                """.formatted(image);
+        return Codec.JSON.read(json.getBytes(UTF_8), ServiceSpec.class);
+    }
 }

@@ -3,6 +3,7 @@ package io.panal.core.manager.orchestrator;
 import io.panal.core.access.ServiceBindings;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
+import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.ServiceExtensions.Dependency;
@@ -89,6 +90,7 @@ public final class Dependencies {
                 .map(service -> service.spec().extensions().dependsOn())
                 .orElse(Map.of());
         boolean isPassed = required.isEmpty()
+                || hasRunBeforeSleep(origin, view)
                 || view.tasksFrom(origin.revision()).stream()
                         .anyMatch(task -> task.origin().jobIteration() == origin.jobIteration() && task.isAssigned());
         return isPassed
@@ -102,6 +104,15 @@ public final class Dependencies {
                                         view)
                                         .stream())
                         .findFirst();
+    }
+
+    /// Whether a service that scales by load has run this revision. Sleep deletes the tasks that would show it.
+    private static boolean hasRunBeforeSleep(Task.Origin origin, View view) {
+        return view.services().require(origin.serviceId()).spec().scalePolicy().isPresent()
+                && view.revisions()
+                        .find(origin.revision())
+                        .filter(Revision::isPrepared)
+                        .isPresent();
     }
 
     private static Optional<Awaited> unmet(Service asker, String name, Dependency required, View view) {

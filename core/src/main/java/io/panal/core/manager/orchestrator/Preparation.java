@@ -46,10 +46,14 @@ public final class Preparation {
                         .anyMatch(hook -> !hook.perReplica());
     }
 
-    /// Notes in the revision that its commands have run, before the tasks that show this are deleted.
+    /// Notes in the revision that its commands have run and its [Dependencies] were met, before the tasks that
+    /// show this are deleted.
     static void remember(Service service, View view, Plan.Builder plan) {
         Revision revision = view.revisions().require(service.revision());
-        if (isDue(revision)
+        boolean hasWaited = !revision.isPrepared()
+                && !service.spec().extensions().dependsOn().isEmpty()
+                && service.spec().scalePolicy().isPresent();
+        if ((isDue(revision) || hasWaited)
                 && plan.hasRoom()
                 && view.tasksFrom(revision.id()).stream()
                         .anyMatch(task -> task.pace().runningSince().isPresent())) {

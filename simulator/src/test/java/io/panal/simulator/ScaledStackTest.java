@@ -1,0 +1,23 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class ScaledStackTest {
+    @Test
+    void zeroReplicasInAFileSayHowToStopAServiceThatScales() {
+        SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 1, 1);
+        var client = new StackClient(swarm, swarm.machines().getFirst());
+        String file =
+                "services: {web: {image: web, deploy: {replicas: %d, labels: [io.panal.scale.max=3, io.panal.scale.cpu=1]}}}";
+        assertThat(client.deploy(file.formatted(1))).isZero();
+
+        assertThat(client.deploy(file.formatted(0))).isZero();
+        assertThat(client.printed()).contains("does not stop it: `panal service scale shop_web=0`");
+
+        client.expect(0, "service scale -d shop_web=0");
+        assertThat(client.deploy(file.formatted(0))).isZero();
+        assertThat(client.printed()).doesNotContain("does not stop it");
+    }
+}
