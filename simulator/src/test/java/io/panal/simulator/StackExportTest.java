@@ -138,4 +138,19 @@ class StackExportTest {
 
         assertThat(status).as(client::printed).isZero();
     }
+
+    @Test
+    void dependenciesModesAndSubnetsAreWrittenAsPeopleWriteThem() {
+        String exported = export("""
+                services:
+                  job: {image: web, configs: [{source: page, mode: 0400}]}
+                  api: {image: web, depends_on: {job: {condition: service_completed_successfully, restart: true}}}
+                  web: {image: web, depends_on: [api]}
+                configs: {page: {content: a}}
+                """);
+
+        assertThat(exported)
+                .contains("depends_on:\n      - api\n", "restart: true", "mode: 0400", "subnet:")
+                .doesNotContain("io.panal.depends-on", "gateway");
+    }
 }

@@ -26,7 +26,7 @@ class ComposePageTest {
             - **refused**: the service would not work as you expect, so the command prints the line of the key and what to write instead, and deploys nothing.
             - **ignored**: the key has no effect on a swarm, and the command prints a warning.
             - **not needed**: a stack always does what the key asks for.
-            - All other keys work as described. Keys that begin with `x-` are yours, but for uncloud's routes in `x-ports`.
+            - All other keys work as described. Keys that begin with `x-` are yours, but for uncloud's routes in `x-ports` and for [`x-panal-platform`](export.md).
 
             The page is generated from the table that the planner uses (`Treatments`); a test compares them. `TreatmentsTest` proves each row: it removes each key
             from [a file with all keys](../../compose/src/test/resources/keys/every-key.yaml) and checks that the plan changes, and it checks the line of each refused

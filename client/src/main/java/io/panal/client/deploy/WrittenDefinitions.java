@@ -4,9 +4,12 @@ import static io.panal.client.deploy.WrittenKeys.copy;
 import static io.panal.client.deploy.WrittenKeys.put;
 
 import io.panal.client.json.JsonObject;
+import java.math.BigInteger;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// The top-level networks, volumes, secrets and configs of a [WrittenProject]. Defining one returns its key.
@@ -39,12 +42,27 @@ final class WrittenDefinitions {
         put(written, "ipam.driver", network.text("IPAM.Driver").equals("default") ? null : network.at("IPAM.Driver"));
         copy(network, written, "IPAM.Options=ipam.options");
         List<?> subnets = network.trees("IPAM.Config").stream()
-                .map(subnet -> WrittenKeys.of(
-                        subnet, "Subnet=subnet IPRange=ip_range Gateway=gateway AuxiliaryAddresses=aux_addresses"))
+                .map(WrittenDefinitions::subnet)
                 .map(JsonObject::map)
                 .toList();
         put(written, "ipam.config", subnets);
         return define("networks", network.text("Name"), written);
+    }
+
+    /// Writes a subnet without the gateway that a swarm chooses anyway: the docker client refuses that key.
+    private static JsonObject subnet(JsonObject subnet) {
+        JsonObject written = WrittenKeys.of(
+                subnet, "Subnet=subnet IPRange=ip_range Gateway=gateway AuxiliaryAddresses=aux_addresses");
+        if (written.map().keySet().equals(Set.of("subnet", "gateway"))
+                && address(subnet.text("Gateway"))
+                        .equals(address(subnet.text("Subnet")).add(BigInteger.ONE))) {
+            written.map().remove("gateway");
+        }
+        return written;
+    }
+
+    private static BigInteger address(String text) {
+        return new BigInteger(1, InetAddress.ofLiteral(text.split("/", 2)[0]).getAddress());
     }
 
     /// @param labels those that all mounts of the volume have

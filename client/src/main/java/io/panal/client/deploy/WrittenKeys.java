@@ -34,8 +34,12 @@ final class WrittenKeys {
         if (member.endsWith("NanoCPUs")) {
             return BigDecimal.valueOf(number, 9).stripTrailingZeros().toPlainString();
         }
-        if (member.endsWith("Bytes") && number % (1 << 20) != 0) {
+        // The docker client takes the size of a tmpfs only as a number, and memory only as a text.
+        if (member.endsWith("SizeBytes")) {
             return number;
+        }
+        if (member.endsWith("Bytes") && number % (1 << 20) != 0) {
+            return number.toString();
         }
         String text = ComposeNames.value(member, number);
         return text.equals(number.toString()) ? number : text;

@@ -5,6 +5,9 @@ import static io.panal.client.deploy.WrittenKeys.put;
 
 import io.panal.client.json.JsonObject;
 import io.panal.compose.stack.StackPlan;
+import io.panal.compose.tree.Place;
+import io.panal.compose.tree.Scalar;
+import io.panal.core.model.Label;
 import io.panal.core.model.Network.NetworkSpec;
 import io.panal.core.text.ImageNames;
 import java.util.ArrayList;
@@ -111,7 +114,7 @@ final class WrittenProject {
         List<JsonObject> platforms = spec.trees("TaskTemplate.Placement.Platforms");
         if (platforms.size() == 1 && platforms.getFirst().has("Architecture")) {
             JsonObject platform = platforms.getFirst();
-            service.put("platform", platform.text("OS") + "/" + platform.text("Architecture"));
+            service.put(StackPlan.PLATFORM_KEY, platform.text("OS") + "/" + platform.text("Architecture"));
         }
     }
 
@@ -130,7 +133,12 @@ final class WrittenProject {
     private void addDeploy(JsonObject spec, JsonObject service) {
         Map.of("Global", "global", "GlobalJob", "global-job", "ReplicatedJob", "replicated-job")
                 .forEach((member, mode) -> put(service, "deploy.mode", spec.has("Mode." + member) ? mode : null));
-        put(service, "deploy.labels", definitions.withoutStack(spec.strings("Labels")));
+        Map<String, String> labels = definitions.withoutStack(spec.strings("Labels"));
+        WrittenDependencies.of(labels, stack).ifPresent(dependencies -> {
+            service.put("depends_on", dependencies);
+            labels.remove(Label.DEPENDS_ON.key());
+        });
+        put(service, "deploy.labels", labels);
         copy(spec.tree("UpdateConfig"), service, UPDATE_KEYS.replace("=", "=deploy.update_config."));
         copy(spec.tree("RollbackConfig"), service, UPDATE_KEYS.replace("=", "=deploy.rollback_config."));
         each(
@@ -223,7 +231,8 @@ final class WrittenProject {
         put(written, "uid", reference.text("File.UID").equals("0") ? null : reference.at("File.UID"));
         put(written, "gid", reference.text("File.GID").equals("0") ? null : reference.at("File.GID"));
         long mode = reference.number("File.Mode");
-        put(written, "mode", mode == 0444 ? null : "0" + Long.toOctalString(mode));
+        // The docker client takes only a number here, which a leading zero makes octal.
+        put(written, "mode", mode == 0444 ? null : Scalar.plain(new Place("", 1, 1), "0" + Long.toOctalString(mode)));
         return written.map();
     }
 

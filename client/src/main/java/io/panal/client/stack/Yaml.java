@@ -66,6 +66,7 @@ public final class Yaml {
             case Map<?, ?> members -> mappingOf(JsonObject.of(members));
             case List<?> items ->
                 new Sequence(NOWHERE, items.stream().map(Yaml::tree).toList());
+            case Scalar scalar -> scalar;
             case String text -> Scalar.quoted(NOWHERE, text);
             case Object other -> Scalar.plain(NOWHERE, other.toString());
         };

@@ -91,7 +91,8 @@ final class Contradictions {
                 .or(() -> service.below("deploy").text("replicas"))
                 .orElse("1"));
         if (service.at("container_name").isPresent() && copies > 1) {
-            findings.problem(place, trail.at("container_name"), "only one container can have a name, not " + copies);
+            findings.remark(
+                    place, trail.at("container_name"), "it becomes a DNS name for all %d tasks".formatted(copies));
         }
     }
 

@@ -7,6 +7,7 @@ import io.panal.compose.tree.Tree;
 import io.panal.core.text.Suggestions;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 
 /// Reports names that services use but the project does not define.
@@ -26,14 +27,28 @@ final class ReferenceChecks {
         project.below("services").entries().forEach((name, entry) -> {
             if (entry.value() instanceof Mapping service) {
                 service(service, Trail.of("services", name));
-                named(service, "depends_on", "services", Trail.of("services", name));
+                checkDependencies(service, Trail.of("services", name));
             }
         });
         // A job may wait for another job. A service cannot, because it is unknown when the job runs.
         project.below("jobs").entries().forEach((name, entry) -> {
             if (entry.value() instanceof Mapping job) {
                 service(job, Trail.of("jobs", name));
-                named(withoutJobs(job), "depends_on", "services", Trail.of("jobs", name));
+                checkDependencies(withoutJobs(job), Trail.of("jobs", name));
+            }
+        });
+    }
+
+    /// Checks `depends_on`. Docker's swarm deploys a plain dependency on a service outside the file, so the plan
+    /// only warns of that.
+    private void checkDependencies(Mapping service, Trail trail) {
+        Mapping dependencies = service.below("depends_on");
+        dependencies.entries().forEach((name, entry) -> {
+            boolean isOutside = everything.below("services").at(name).isEmpty()
+                    && everything.below("jobs").at(name).isEmpty();
+            boolean isPlain = dependencies.below(name).text("condition").equals(Optional.of("service_started"));
+            if (!isOutside || !isPlain) {
+                exists(name, "services", entry.place(), trail.at("depends_on").at(name));
             }
         });
     }

@@ -54,8 +54,8 @@ final class DeployKeys {
             key("replicas", INTEGER),
             key("labels", PAIRS),
             key("endpoint_mode", oneOf("vip", "dnsrr")),
-            key("update_config", changes(oneOf("continue", "pause", "rollback"))),
-            key("rollback_config", changes(oneOf("continue", "pause"))),
+            key("update_config", changes()),
+            key("rollback_config", changes()),
             key("resources", RESOURCES),
             key(
                     "restart_policy",
@@ -80,12 +80,12 @@ final class DeployKeys {
         return Optional.of(Scalar.quoted(scalar.place(), meant));
     }
 
-    private static KeyShape changes(KeyShape failureAction) {
+    private static KeyShape changes() {
         return section(
                 "changes",
                 key("parallelism", INTEGER),
                 key("delay", DURATION),
-                key("failure_action", failureAction),
+                key("failure_action", oneOf("continue", "pause", "rollback")),
                 key("monitor", DURATION),
                 key("max_failure_ratio", DECIMAL),
                 key("order", oneOf("start-first", "stop-first")));

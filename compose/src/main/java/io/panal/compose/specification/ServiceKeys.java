@@ -155,6 +155,7 @@ final class ServiceKeys {
     static final Section JOB = section(
             "job",
             List.of(CONTAINER, WORKLOAD),
+            key("deploy", DeployKeys.DEPLOY),
             required(
                     "triggers",
                     section(

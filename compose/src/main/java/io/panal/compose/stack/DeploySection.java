@@ -65,6 +65,9 @@ final class DeploySection {
             return Optional.empty();
         }
         ProjectPart section = deploy.part(key);
+        if (key.equals("rollback_config") && section.text("failure_action").equals(Optional.of("rollback"))) {
+            section.remark("failure_action", "a rollback is never rolled back: if it fails, it pauses");
+        }
         return Optional.of(new UpdateConfig(
                 section.number("parallelism").orElse(1L),
                 section.duration("delay").filter(delay -> !delay.isZero()),
@@ -117,7 +120,7 @@ final class DeploySection {
     /// From a text such as `linux/arm64/v8`; the variant is ignored because nodes do not report it.
     private static List<Platform> platforms(ProjectPart service) {
         List<Platform> platforms = new ArrayList<>();
-        service.text("platform").ifPresent(text -> {
+        service.text("platform").or(() -> service.text(StackPlan.PLATFORM_KEY)).ifPresent(text -> {
             String[] words = text.split("/", -1);
             platforms.add(new Platform(words.length > 1 ? words[1] : "", words[0]));
         });

@@ -28,7 +28,7 @@ final class DnsAliases {
                 if (services.containsKey(pair[0])) {
                     links.add(pair[0], pair[pair.length - 1], part, "links");
                 } else {
-                    part.refuse("links", "the stack has no service \"%s\"".formatted(pair[0]));
+                    part.remark("links", "the stack has no service \"%s\", so the link is ignored".formatted(pair[0]));
                 }
             }
         });
@@ -38,7 +38,7 @@ final class DnsAliases {
     private void add(String service, String alias, ProjectPart part, String key) {
         String owner = owners.putIfAbsent(alias, service);
         if (owner != null && !owner.equals(service)) {
-            part.refuse(key, "service %s already has the name \"%s\"".formatted(owner, alias));
+            part.remark(key, "service %s already has the name \"%s\", and keeps it".formatted(owner, alias));
         } else if (!alias.equals(service)) {
             names.computeIfAbsent(service, _ -> new TreeSet<>()).add(alias);
         }

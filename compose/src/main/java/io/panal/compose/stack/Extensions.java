@@ -38,7 +38,9 @@ final class Extensions {
                 dependencies.put(
                         project.serviceName(name),
                         new Dependency(condition, Optional.of(isRequired), dependency.says("restart")));
-            } else if (isRequired) {
+            } else if (isRequired
+                    && (condition != Condition.SERVICE_STARTED
+                            || project.root().part("jobs").has(name))) {
                 service.part("depends_on").refuse(name, "the stack has no service with this name");
             } else {
                 service.part("depends_on")

@@ -96,6 +96,9 @@ final class PlannedServices {
         boolean completes = completing.contains(name) || jobs.contains(name);
         Mode mode = DeploySection.mode(part, completes);
         ProjectPart deploy = part.part("deploy");
+        if (jobs.contains(name) && (mode instanceof Mode.Replicated || mode instanceof Mode.Global)) {
+            deploy.refuse("mode", "a job runs until it ends: use replicated-job or global-job");
+        }
         return new ServiceSpec(
                 project.serviceName(name),
                 labels(name, part),

@@ -36,6 +36,9 @@ public record StackPlan(
     /// Docker's label for the image name in the compose file, without a digest.
     public static final String IMAGE_LABEL = "com.docker.stack.image";
 
+    /// Replaces the key `platform` in an exported file, because the docker client refuses that key.
+    public static final String PLATFORM_KEY = "x-panal-platform";
+
     /// Stands for a service's id in the names of its [#volumes].
     public static final String UNKNOWN_ID = "SERVICE-ID";
 

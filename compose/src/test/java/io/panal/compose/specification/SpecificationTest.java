@@ -18,7 +18,7 @@ class SpecificationTest {
                         "jobs.*.triggers.schedule[].cron",
                         "networks.*.ipam.config[].aux_addresses",
                         "include[].path")
-                .doesNotContainKeys("jobs.*.deploy", "services.*.triggers");
+                .doesNotContainKeys("jobs.*.scale", "services.*.triggers");
     }
 
     /// Default values are added after files are merged, and only single values can be added then.

@@ -41,6 +41,7 @@ class ValuesTest {
             security_opt: [label=disable]           | "Privileges":{"SELinuxContext":{"Disable":true}}
             devices: [acme.com/tool=1]              | \\"DeviceRequests\\":[{\\"Driver\\":\\"cdi\\",\\"DeviceIDs\\":[\\"acme.com/tool=1\\"]}]
             ports: ["8000-8001:80"]                 | "Ports":[{"Protocol":"tcp","TargetPort":80,"PublishedPort":8000,"PublishMode":"ingress"},{"Protocol":"tcp","TargetPort":80,"PublishedPort":8001,
+            x-panal-platform: linux/arm64           | "Architecture":"arm64"
             domainname: example.org                 | "Hostname":"{{slice .Task.ID 0 12}}.example.org"
             cpu_quota: 50000                        | "Limits":{"NanoCPUs":500000000}
             mem_limit: 64m, memswap_limit: -1       | "SwapBytes":-1
@@ -75,7 +76,6 @@ class ValuesTest {
             network_mode: none                          | services.a.network_mode: services always have a network
             mem_limit: 64m, memswap_limit: 32m          | services.a.memswap_limit: it limits memory and swap together
             mem_limit: 1m                               | services.a: invalid memory value 1048576: Must be at least 4MiB
-            links: ["b:a"]                              | services.a.links: service a already has the name "a"
             deploy: {mode: global, replicas: 2}         | services.a.deploy.replicas: a global service has one task on each node
             deploy: {mode: global}, scale: 2            | services.a.scale: a global service has one task on each node
             deploy: {mode: global-job, update_config: {delay: 1s}} | services.a.deploy.update_config: jobs have no rolling updates
@@ -273,5 +273,36 @@ class ValuesTest {
                                 .singleElement()
                                 .hasToString(
                                         "/project/compose.yaml:1:50: jobs.j.triggers: the job is not deployed, because it only runs when you start it: `docker compose run j`"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            deploy: {rollback_config: {failure_action: rollback}} | never rolled back
+            depends_on: [elsewhere]                              | does not wait for it
+            links: [elsewhere]                                   | the link is ignored
+            links: ["b:a"]                                       | service a already has the name "a"
+            """)
+    void whatDockersSwarmDeploysGetsAWarning(String keys, String warning) {
+        assertThat(ofService(keys))
+                .isInstanceOfSatisfying(
+                        Planning.Planned.class,
+                        planned -> assertThat(planned.remarks().toString()).contains(warning));
+        assertThat(json(ofService(keys))).doesNotContain("elsewhere");
+    }
+
+    @Test
+    void replicasShareTheirContainerName() {
+        assertThat(json(ofService("container_name: shared, deploy: {replicas: 2}")))
+                .contains("\"shared\"", "\"Replicas\":2");
+    }
+
+    @Test
+    void aScheduledJobTakesDeployButStaysAJob() {
+        String yaml = "jobs: {a: {image: x, triggers: {schedule: ['0 3 * * *']}, deploy: {%s}}}";
+
+        assertThat(json(plan(yaml.formatted("placement: {constraints: [node.role==manager]}"), Map.of())))
+                .contains("node.role==manager", "ReplicatedJob");
+        assertThat(json(plan(yaml.formatted("mode: global-job"), Map.of()))).contains("GlobalJob");
+        assertThat(plan(yaml.formatted("mode: global"), Map.of()).toString()).contains("replicated-job or global-job");
     }
 }
