@@ -7,6 +7,8 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Files of this host, and the standard input as `-`.
@@ -14,6 +16,9 @@ final class DiskFiles implements FileSource {
     private static final String INPUT = "-";
 
     private final InputStream in;
+    /// The contents of pipes by their paths, because a project is read several times.
+    private final Map<String, Found> pipes = new HashMap<>();
+
     private @Nullable Found input;
 
     /// @param in the standard input, which can be read once
@@ -24,7 +29,8 @@ final class DiskFiles implements FileSource {
     @Override
     public Found read(String path, int atMostBytes) {
         if (!path.equals(INPUT)) {
-            return file(path, atMostBytes);
+            Found found = pipes.get(path);
+            return found == null ? file(path, atMostBytes) : found;
         }
         Found known = input;
         if (known == null) {
@@ -43,7 +49,7 @@ final class DiskFiles implements FileSource {
         }
     }
 
-    private static Found file(String name, int atMostBytes) {
+    private Found file(String name, int atMostBytes) {
         try {
             Path path = Path.of(name);
             if (java.nio.file.Files.isDirectory(path)) {
@@ -56,6 +62,9 @@ final class DiskFiles implements FileSource {
             }
             try (InputStream file = java.nio.file.Files.newInputStream(path)) {
                 byte[] bytes = file.readNBytes(atMostBytes + 1);
+                if (bytes.length <= atMostBytes && !java.nio.file.Files.isRegularFile(path)) {
+                    pipes.put(name, new Found.Content(bytes));
+                }
                 return bytes.length > atMostBytes ? new Found.TooLong(bytes.length) : new Found.Content(bytes);
             }
         } catch (NoSuchFileException | InvalidPathException _) {

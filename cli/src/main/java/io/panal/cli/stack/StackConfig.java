@@ -7,6 +7,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.Yaml;
 import io.panal.compose.stack.StackPlan;
+import java.io.IOException;
 import java.util.Optional;
 
 /// `stack config`: the compose files merged into one, each key in its long form.
@@ -25,8 +26,8 @@ final class StackConfig implements Subcommand.Action {
     }
 
     @Override
-    public int run(Arguments arguments, Session session) throws CommandFailure {
-        StackFile file = StackFile.read(arguments, session);
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        StackFile file = StackFile.read(arguments, session, false);
         if (!arguments.isOn("quiet")) {
             session.out().print(Yaml.of(file.read().project(), session.hidden()::isIn));
         }

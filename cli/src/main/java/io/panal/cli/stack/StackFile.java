@@ -4,6 +4,7 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.Session;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.session.CommandFailure;
+import io.panal.compose.reading.DockerRule;
 import io.panal.compose.reading.FileSource;
 import io.panal.compose.reading.Projects;
 import io.panal.compose.reading.ReadResult;
@@ -12,10 +13,13 @@ import io.panal.compose.stack.Planning;
 import io.panal.compose.stack.StackPlan;
 import io.panal.compose.stack.Stacks;
 import io.panal.compose.tree.Problem;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -30,10 +34,15 @@ record StackFile(ReadResult.Read read, FileSource disk) {
             -f, --file list   Compose file, one or more, "-" for the standard input (default "compose.yaml" or \
             "docker-compose.yml" with their "override", here or in a folder above)
             --profile list   Also the services of this profile, "*" for all
+            --read-as string   Read values as "compose" or as "docker" stack deploy does (default: as compose, \
+            unless the stack runs with Docker's values)
             """;
 
+    /// Reads the project that a command's options name.
+    ///
+    /// @param hasSwarm whether the running stack may decide how values are read
     /// @throws CommandFailure with each problem and its position
-    static StackFile read(Arguments given, Session session) throws CommandFailure {
+    static StackFile read(Arguments given, Session session, boolean hasSwarm) throws CommandFailure, IOException {
         List<String> files = new ArrayList<>(given.all("file"));
         files.addAll(given.all("compose-file"));
         var request = new Request(
@@ -43,16 +52,39 @@ record StackFile(ReadResult.Read read, FileSource disk) {
                 given.all("profile"),
                 given.operands().stream().findFirst(),
                 new TreeMap<>(session.environment()));
-        return read(request, session);
+        FileSource disk = disk(session);
+        if (given.has("read-as")) {
+            return of(Projects.read(request.withRules(rules(given)), disk), disk, session);
+        }
+        var choice = new ReaderChoice(request, disk, session);
+        ReadResult result = Projects.read(request, disk);
+        if (result instanceof ReadResult.Read read) {
+            unmaskNames(read, session);
+            return of(choice.choose(read, hasSwarm), disk, session);
+        }
+        if (choice.read(EnumSet.complementOf(EnumSet.of(DockerRule.NO_DOT_ENV))).isPresent()) {
+            session.err()
+                    .println("These files are valid only as `docker stack deploy` reads them: add `--read-as docker`");
+        }
+        return of(result, disk, session);
     }
 
-    private static StackFile read(Request request, Session session) throws CommandFailure {
-        FileSource disk = new SopsFiles(new DiskFiles(session.in()), session);
-        return switch (Projects.read(request, disk)) {
+    private static Set<DockerRule> rules(Arguments arguments) throws CommandFailure {
+        return switch (arguments.text("read-as")) {
+            case "compose" -> Set.of();
+            case "docker" -> EnumSet.allOf(DockerRule.class);
+            case String other -> throw arguments.invalid("read-as", other, "must be \"compose\" or \"docker\"");
+        };
+    }
+
+    private static FileSource disk(Session session) {
+        return new SopsFiles(new DiskFiles(session.in()), session);
+    }
+
+    private static StackFile of(ReadResult result, FileSource disk, Session session) throws CommandFailure {
+        return switch (result) {
             case ReadResult.Read read -> {
-                session.hidden().except(read.project().text("name").stream().toList());
-                session.hidden()
-                        .except(read.project().below("services").entries().keySet());
+                unmaskNames(read, session);
                 warn(session, read.remarks());
                 yield new StackFile(read, disk);
             }
@@ -65,7 +97,8 @@ record StackFile(ReadResult.Read read, FileSource disk) {
         String directory = Path.of("").toAbsolutePath().toString();
         var request = new Request(
                 directory, List.of(file), List.of(), List.of("*"), stack, new TreeMap<>(session.environment()));
-        return read(request, session).read();
+        FileSource disk = disk(session);
+        return of(Projects.read(request, disk), disk, session).read();
     }
 
     /// The objects that the stack needs.
@@ -83,8 +116,13 @@ record StackFile(ReadResult.Read read, FileSource disk) {
     }
 
     /// The stack that a command's files describe, for the session's swarm.
-    static StackPlan planned(Arguments given, Session session) throws CommandFailure {
-        return read(given, session).plan(session, Optional.of(session.engine()));
+    static StackPlan planned(Arguments given, Session session) throws CommandFailure, IOException {
+        return read(given, session, true).plan(session, Optional.of(session.engine()));
+    }
+
+    private static void unmaskNames(ReadResult.Read read, Session session) {
+        session.hidden().except(read.project().text("name").stream().toList());
+        session.hidden().except(read.project().below("services").entries().keySet());
     }
 
     private static void warn(Session session, List<Problem> remarks) {

@@ -40,6 +40,10 @@ final class EnvironmentFile {
         return this;
     }
 
+    boolean isDecrypted() {
+        return decryptedValues.isPresent();
+    }
+
     /// Adds the variables to those of earlier files, and overrides these. Values may refer to the earlier
     /// variables.
     void addTo(SequencedMap<String, String> earlier) {

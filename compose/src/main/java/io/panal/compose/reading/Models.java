@@ -74,14 +74,18 @@ final class Models {
             List<String> chain = new ArrayList<>(above);
             chain.add(path);
             Mapping whole = including(extended, surroundings, chain);
-            model = over(document.remainderOf(model, List.of()), whole);
+            Mapping earlier = document.remainderOf(model, List.of());
+            model = surroundings.follows(DockerRule.MERGING)
+                    ? DockerServices.dropReplacedItems(
+                            over(earlier, serviceFiles.resolved(whole, surroundings)), earlier, whole)
+                    : over(earlier, whole);
         }
         if (findings.hasProblems()) {
             return model;
         }
         Tree complete = new Normalization(surroundings, findings).of(Specification.PROJECT, model, Trail.of());
         return complete instanceof Mapping project && !findings.hasProblems()
-                ? serviceFiles.resolved(project, surroundings)
+                ? DockerServices.fillEmptyVariables(serviceFiles.resolved(project, surroundings), surroundings)
                 : model;
     }
 
@@ -94,7 +98,10 @@ final class Models {
         Mapping all = Mapping.empty(new Place(path, 1, 1));
         List<List<String>> forgets = new ArrayList<>();
         for (Document document : written(path, asker, Trail.of())) {
-            Tree replaced = new Substitution(surroundings, findings).replaced(document.tree(), Trail.of());
+            Tree replaced = DockerServices.dropComments(
+                    new Substitution(surroundings, findings)
+                            .replaced(DockerServices.rewriteNumbers(document.tree(), surroundings), Trail.of()),
+                    surroundings);
             if (!growth.admits(replaced)) {
                 break;
             }

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.TreeSet;
 
 /// Reads projects.
 public final class Projects {
@@ -57,6 +58,27 @@ public final class Projects {
         return projects.findings.hasProblems()
                 ? new ReadResult.Refused(projects.findings.problems())
                 : response.orElseThrow(() -> new IllegalStateException("neither project nor problem: " + request));
+    }
+
+    /// Returns the paths of the keys whose values differ between two projects, without the user's `x-` sections.
+    public static List<String> differingKeys(Mapping one, Mapping other) {
+        List<String> paths = new ArrayList<>();
+        ORDER.forEach(section -> addDifferingKeys(one.below(section), other.below(section), Trail.of(section), paths));
+        return paths;
+    }
+
+    private static void addDifferingKeys(Mapping one, Mapping other, Trail trail, List<String> paths) {
+        var keys = new TreeSet<>(one.entries().keySet());
+        keys.addAll(other.entries().keySet());
+        for (String key : keys) {
+            Tree first = one.at(key).orElseGet(() -> Mapping.empty(one.place()));
+            Tree second = other.at(key).orElseGet(() -> Mapping.empty(other.place()));
+            if (first instanceof Mapping left && second instanceof Mapping right) {
+                addDifferingKeys(left, right, trail.at(key), paths);
+            } else if (!TreeOverlay.saysTheSame(first, second)) {
+                paths.add(trail.at(key).toString());
+            }
+        }
     }
 
     private Optional<ReadResult> read() {

@@ -24,7 +24,7 @@ record Selection(List<String> files, Surroundings surroundings) {
     ///
     /// @return a selection without files if there are none; the findings then contain the error
     static Selection of(Request request, Texts texts, Findings findings) {
-        Surroundings here = new Surroundings(request.directory(), request.environment());
+        Surroundings here = new Surroundings(request.directory(), request.environment(), request.rules());
         List<String> named = request.files();
         if (named.isEmpty()) {
             // `.env` may set `COMPOSE_FILE`. Without other files it is read from the present directory.
@@ -75,7 +75,7 @@ record Selection(List<String> files, Surroundings surroundings) {
     /// Adds the environment files that the user names, otherwise `COMPOSE_ENV_FILES`, otherwise `.env` unless it
     /// is disabled.
     private static Surroundings with(Request request, Surroundings surroundings, Texts texts) {
-        Surroundings here = new Surroundings(request.directory(), request.environment());
+        Surroundings here = new Surroundings(request.directory(), request.environment(), request.rules());
         List<String> named = request.environmentFiles().isEmpty()
                 ? here.variable("COMPOSE_ENV_FILES")
                         .filter(files -> !files.isBlank())
@@ -83,8 +83,11 @@ record Selection(List<String> files, Surroundings surroundings) {
                         .orElse(List.of())
                 : request.environmentFiles();
         String usual = surroundings.path(".env");
-        boolean isOff =
-                here.variable("COMPOSE_DISABLE_ENV_FILE").filter(ON::contains).isPresent();
+        // Docker decrypts nothing, so an encrypted file is meant for Panal.
+        boolean isOff = (here.follows(DockerRule.NO_DOT_ENV) && !texts.isEncrypted(usual))
+                || here.variable("COMPOSE_DISABLE_ENV_FILE")
+                        .filter(ON::contains)
+                        .isPresent();
         List<String> files = named.isEmpty() && !isOff && texts.isThere(usual)
                 ? List.of(usual)
                 : named.stream().map(here::path).toList();

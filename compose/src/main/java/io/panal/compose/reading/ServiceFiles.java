@@ -73,7 +73,10 @@ final class ServiceFiles {
                 .flatMap(text -> isKept
                         ? Optional.of(new EnvironmentFile(path, text, surroundings::variable, findings))
                         : texts.variables(new Texts.Stored(path, text, file.place(), trail), surroundings));
-        if (file.text("format").isPresent()) {
+        // Docker decrypts nothing, so an encrypted file has only one meaning.
+        boolean isLiteral = surroundings.follows(DockerRule.LITERAL_ENV_FILE)
+                && read.filter(EnvironmentFile::isDecrypted).isEmpty();
+        if (isLiteral || file.text("format").isPresent()) {
             read.ifPresent(raw -> raw.addRawTo(variables));
         } else {
             read.ifPresent(each -> each.addTo(variables));

@@ -70,7 +70,11 @@ final class Substitution {
         if (length > LONGEST) {
             return scalar;
         }
-        return switch (Variables.replaced(scalar.text(), source(scalar.place(), trail))) {
+        Variables.Source source = source(scalar.place(), trail);
+        Variables.Outcome outcome = surroundings.follows(DockerRule.FLAT_DEFAULTS)
+                ? DockerScalars.substitute(scalar.text(), source)
+                : Variables.replaced(scalar.text(), source);
+        return switch (outcome) {
             case Variables.Outcome.Text(String text) -> {
                 length += text.length();
                 if (length > LONGEST) {

@@ -6,11 +6,12 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 
 /// The directory for relative paths in files, and the values of variables.
 ///
 /// @param directory absolute
-record Surroundings(String directory, SequencedMap<String, String> environment) {
+record Surroundings(String directory, SequencedMap<String, String> environment, Set<DockerRule> rules) {
     Surroundings {
         environment = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(environment));
     }
@@ -19,22 +20,26 @@ record Surroundings(String directory, SequencedMap<String, String> environment) 
         return Optional.ofNullable(environment.get(name));
     }
 
+    boolean follows(DockerRule rule) {
+        return rules.contains(rule);
+    }
+
     Surroundings in(String otherDirectory) {
-        return new Surroundings(otherDirectory, environment);
+        return new Surroundings(otherDirectory, environment, rules);
     }
 
     /// Adds variables, but keeps existing ones with the same name.
     Surroundings extendedBy(SequencedMap<String, String> variables) {
         SequencedMap<String, String> all = new LinkedHashMap<>(environment);
         variables.forEach(all::putIfAbsent);
-        return new Surroundings(directory, all);
+        return new Surroundings(directory, all, rules);
     }
 
     /// Adds the project's name, which files may use as a variable.
     Surroundings named(String variable, String name) {
         SequencedMap<String, String> all = new LinkedHashMap<>(environment);
         all.put(variable, name);
-        return new Surroundings(directory, all);
+        return new Surroundings(directory, all, rules);
     }
 
     /// Converts a path to an absolute one. Addresses with `://` stay as they are.

@@ -31,6 +31,11 @@ final class Texts {
         return !(files.read(path, 0) instanceof FileSource.Found.Missing);
     }
 
+    boolean isEncrypted(String path) {
+        return files.read(path, FileSource.LONGEST_BYTES) instanceof FileSource.Found.Content(byte[] bytes)
+                && SopsFormat.of(bytes).isPresent();
+    }
+
     /// Adds the variables of environment files. Later files override earlier ones, and existing variables override
     /// all of them.
     Surroundings with(List<String> environmentFiles, Surroundings surroundings, Place asker, Trail trail) {

@@ -1,0 +1,38 @@
+package io.panal.client.deploy;
+
+import io.panal.client.json.JsonObject;
+import io.panal.core.text.ImageNames;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// One value in a service's specification.
+///
+/// @param path the service's name and the members above the value; a variable's path ends with its name
+public record SpecValue(String path, String text) {
+    /// Returns all values of some specifications, with images in one spelling and without digests.
+    public static Set<SpecValue> allOf(List<JsonObject> specs) {
+        Set<SpecValue> values = new HashSet<>();
+        specs.forEach(spec -> collect(spec.text("Name"), spec.map(), values));
+        return values;
+    }
+
+    private static void collect(String path, @Nullable Object member, Set<SpecValue> values) {
+        switch (member) {
+            case null -> {}
+            case Map<?, ?> members -> members.forEach((name, below) -> collect(path + "." + name, below, values));
+            case List<?> elements
+            when !path.matches(".*\\.(Command|Args|Test)") ->
+                elements.forEach(element -> collect(path, element, values));
+            case String variable
+            when path.endsWith(".ContainerSpec.Env") ->
+                values.add(new SpecValue(path + "." + variable.split("=", 2)[0], variable));
+            case String image
+            when path.endsWith(".ContainerSpec.Image") ->
+                values.add(new SpecValue(path, CanonicalSpec.image(ImageNames.withoutDigest(image))));
+            case Object other -> values.add(new SpecValue(path, other.toString()));
+        }
+    }
+}

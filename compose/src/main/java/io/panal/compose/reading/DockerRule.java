@@ -1,0 +1,25 @@
+package io.panal.compose.reading;
+
+/// A way in which `docker stack deploy` reads a value differently from compose.
+///
+/// Source: `docker stack config` of version 28.2, which `DockerReaderTest` runs on generated files.
+public enum DockerRule {
+    LITERAL_ENV_FILE("takes an `env_file` literally, with its quotes, `$` and `#`"),
+    NO_DOT_ENV("does not read `.env`"),
+    FLAT_DEFAULTS("replaces no variable in a default, and reads `$A-b` as `${A-b}`"),
+    NUMBERS("rewrites unquoted numbers and dates, such as 1.10 to 1.1"),
+    EMPTY_VARIABLES("fills an empty variable from your environment"),
+    COMMAND_COMMENTS("drops a command's line from a word that begins with `#`"),
+    MERGING("lets a later file replace more of an earlier one");
+
+    private final String description;
+
+    DockerRule(String description) {
+        this.description = description;
+    }
+
+    /// Returns what Docker does, as a sentence without its subject.
+    public String description() {
+        return description;
+    }
+}

@@ -1,0 +1,131 @@
+package io.panal.compose.reading;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads single values as `docker stack deploy` does; see [DockerRule].
+final class DockerScalars {
+    private static final String EXPRESSION = "([_a-zA-Z]\\w*+(?::?[-?][^}]*+)?)";
+    private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\$|" + EXPRESSION + "|\\{" + EXPRESSION + "})?");
+    private static final Pattern INTEGER =
+            Pattern.compile("([-+]?)(?:0x([0-9a-f]+)|0b([01]+)|0o?([0-7]+)|(0|[1-9]\\d*))");
+    /// The radixes of the groups of [#INTEGER] that follow its sign.
+    private static final List<Integer> RADIXES = List.of(16, 2, 8, 10);
+
+    private static final Pattern FLOAT = Pattern.compile("[-+]?(?:\\.\\d+|\\d+(?:\\.\\d*)?)(?:e[-+]?\\d+)?");
+    private static final Pattern DATE =
+            Pattern.compile("(\\d{4}-(?:0[1-9]|1[0-2])-[0-3]\\d)(?:T([\\d:]{8})Z| ([\\d:]{8}))?");
+    private static final int NUMBER_LENGTH_MAX = 400;
+
+    private DockerScalars() {}
+
+    /// Replaces variables. A text that Docker refuses has only compose's meaning.
+    static Variables.Outcome substitute(String text, Variables.Source source) {
+        Matcher matcher = VARIABLE.matcher(text);
+        var result = new StringBuilder();
+        while (matcher.find()) {
+            Optional<String> replacement = switch (matcher.group()) {
+                case "$" -> Optional.empty();
+                case "$$" -> Optional.of("$");
+                default -> evaluate(matcher.group(matcher.start(1) < 0 ? 2 : 1), source);
+            };
+            if (replacement.isEmpty() || result.length() > Variables.LONGEST) {
+                return Variables.replaced(text, source);
+            }
+            matcher.appendReplacement(result, Matcher.quoteReplacement(replacement.get()));
+        }
+        return new Variables.Outcome.Text(matcher.appendTail(result).toString());
+    }
+
+    private static Optional<String> evaluate(String expression, Variables.Source source) {
+        // Docker tries the operators in this order, wherever they stand.
+        for (String operator : List.of(":-", "-", ":?", "?")) {
+            int at = expression.indexOf(operator);
+            if (at >= 0) {
+                Optional<String> found = source.value(expression.substring(0, at))
+                        .filter(text -> !text.isEmpty() || !operator.startsWith(":"));
+                return operator.endsWith("?")
+                        ? found
+                        : Optional.of(found.orElse(expression.substring(at + operator.length())));
+            }
+        }
+        if (source.value(expression).isEmpty()) {
+            source.isMissing(expression);
+        }
+        return Optional.of(source.value(expression).orElse(""));
+    }
+
+    /// Returns an unquoted number or date as Go prints it, and any other text unchanged.
+    static String rewriteNumber(String text) {
+        if (text.length() > NUMBER_LENGTH_MAX || text.startsWith("_")) {
+            return text;
+        }
+        Matcher date = DATE.matcher(text);
+        if (date.matches()) {
+            return date.replaceFirst(date.end(1) == text.length() ? "$1 00:00:00" : "$1 $2$3") + " +0000 UTC";
+        }
+        String digits = text.replace("_", "").toLowerCase(Locale.ROOT);
+        Optional<BigInteger> integer = parseInteger(digits).filter(number -> number.bitLength() <= Long.SIZE);
+        if (integer.isPresent()) {
+            return integer.get().toString();
+        }
+        boolean isFloat = FLOAT.matcher(digits).matches() && Double.isFinite(Double.parseDouble(digits));
+        return isFloat ? formatFloat(Double.parseDouble(digits)) : text;
+    }
+
+    private static Optional<BigInteger> parseInteger(String digits) {
+        Matcher integer = INTEGER.matcher(digits);
+        for (int i = 0; i < RADIXES.size() && integer.matches(); i++) {
+            if (integer.start(i + 2) >= 0) {
+                return Optional.of(new BigInteger(integer.group(1) + integer.group(i + 2), RADIXES.get(i)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String formatFloat(double number) {
+        if (Double.compare(number, -0.0) == 0) {
+            return "-0";
+        }
+        BigDecimal decimal = BigDecimal.valueOf(number).stripTrailingZeros();
+        int exponent = decimal.precision() - decimal.scale() - 1;
+        boolean isPlain = exponent >= -4 && exponent < 6;
+        return isPlain
+                ? decimal.toPlainString()
+                : String.format(
+                        Locale.ROOT,
+                        "%se%+03d",
+                        decimal.scaleByPowerOfTen(-exponent).toPlainString(),
+                        exponent);
+    }
+
+    /// Removes from a command each unquoted word that begins with `#`, and the rest of its line.
+    static String dropComments(String command) {
+        var result = new StringBuilder();
+        boolean isBetweenWords = true;
+        boolean isEscaped = false;
+        boolean isComment = false;
+        char quote = 0;
+        for (int i = 0; i < command.length(); i++) {
+            char next = command.charAt(i);
+            isComment = isComment ? next != '\n' : (isBetweenWords && next == '#');
+            if (isComment) {
+                continue;
+            }
+            result.append(next);
+            isBetweenWords = !isEscaped && quote == 0 && Character.isWhitespace(next);
+            if (!isEscaped && next == quote) {
+                quote = 0;
+            } else if (!isEscaped && quote == 0 && (next == '"' || next == '\'')) {
+                quote = next;
+            }
+            isEscaped = !isEscaped && next == '\\' && quote != '\'';
+        }
+        return result.toString();
+    }
+}

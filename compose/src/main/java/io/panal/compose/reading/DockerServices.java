@@ -1,0 +1,89 @@
+package io.panal.compose.reading;
+
+import io.panal.compose.specification.KeyShape;
+import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Scalar;
+import io.panal.compose.tree.Sequence;
+import io.panal.compose.tree.Tree;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.BiFunction;
+
+/// Applies the [DockerRule]s that concern single keys of services.
+final class DockerServices {
+    private static final List<String> FREE_VALUES =
+            List.of("environment", "labels", "sysctls", "deploy.labels", "logging.options");
+
+    private DockerServices() {}
+
+    /// Rewrites the numbers that become texts. It must run before variables are replaced, whose values stay.
+    static Mapping rewriteNumbers(Mapping project, Surroundings surroundings) {
+        Mapping result = project;
+        if (surroundings.follows(DockerRule.NUMBERS)) {
+            for (String path : FREE_VALUES) {
+                result = rewrite(
+                        result,
+                        "services.*." + path + ".*",
+                        (_, scalar) -> scalar.form() == Scalar.Form.PLAIN
+                                ? DockerScalars.rewriteNumber(scalar.text())
+                                : scalar.text());
+            }
+        }
+        return result;
+    }
+
+    static Tree dropComments(Tree project, Surroundings surroundings) {
+        if (!surroundings.follows(DockerRule.COMMAND_COMMENTS) || !(project instanceof Mapping mapping)) {
+            return project;
+        }
+        BiFunction<String, Scalar, String> change = (_, line) -> DockerScalars.dropComments(line.text());
+        return rewrite(rewrite(mapping, "services.*.command", change), "services.*.entrypoint", change);
+    }
+
+    static Mapping fillEmptyVariables(Mapping project, Surroundings surroundings) {
+        if (!surroundings.follows(DockerRule.EMPTY_VARIABLES)) {
+            return project;
+        }
+        return rewrite(
+                project,
+                "services.*.environment.*",
+                (name, scalar) ->
+                        scalar.text().isEmpty() ? surroundings.variable(name).orElse("") : scalar.text());
+    }
+
+    /// Keeps one port for each published number, and one file for each source, in the services of both files.
+    static Mapping dropReplacedItems(Mapping merged, Mapping earlier, Mapping later) {
+        Mapping result = merged;
+        for (String name : later.below("services").entries().keySet()) {
+            for (String key : List.of("ports", "secrets", "configs")) {
+                if (!earlier.below("services").below(name).items(key).isEmpty()) {
+                    Mapping service = result.below("services").below(name);
+                    var identity = new KeyShape.Joining.ByKeys(List.of("published", "source"));
+                    var kept = new Sequence(service.place(), TreeOverlay.unique(identity, service.items(key)));
+                    result = result.plus("services", result.below("services").plus(name, service.plus(key, kept)));
+                }
+            }
+        }
+        return result;
+    }
+
+    /// Changes the texts at a path, in which `*` stands for any key.
+    private static Mapping rewrite(Mapping mapping, String path, BiFunction<String, Scalar, String> change) {
+        String[] steps = path.split("\\.", 2);
+        SequencedMap<String, Mapping.Entry> entries = new LinkedHashMap<>(mapping.entries());
+        entries.replaceAll((key, entry) -> {
+            if (!steps[0].equals("*") && !steps[0].equals(key)) {
+                return entry;
+            }
+            Tree changed = switch (entry.value()) {
+                case Mapping below when steps.length > 1 -> rewrite(below, steps[1], change);
+                case Scalar scalar
+                when steps.length == 1 && !scalar.isNull() -> Scalar.quoted(scalar.place(), change.apply(key, scalar));
+                case Tree other -> other;
+            };
+            return new Mapping.Entry(entry.place(), changed);
+        });
+        return new Mapping(mapping.place(), entries);
+    }
+}
