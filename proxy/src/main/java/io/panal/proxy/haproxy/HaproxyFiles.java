@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// The files from which HAProxy starts. Only root can read them; HAProxy does so before it gives root up.
 ///
@@ -25,11 +27,12 @@ record HaproxyFiles(Path directory) {
     static final List<Protocol> PROTOCOLS = List.of(new Protocol("b", ""), new Protocol("grpc_b", " proto h2"));
 
     /// Without these, HAProxy 2.6 keeps no idle connection to a server that was added while it runs.
-    private static final String SERVER_OPTIONS = " pool-max-conn -1 pool-purge-delay 5s";
+    /// The short delay closes an idle connection before its task does, which a request could meet.
+    private static final String SERVER_OPTIONS = " pool-max-conn -1 pool-purge-delay 200ms";
 
-    /// A busy connection has four buffers of 24 KB and the state of TLS, and may take a quarter of the host's
+    /// A busy connection has four buffers of 48 KB and the state of TLS, and may take a quarter of the host's
     /// memory.
-    private static final long MEMORY_BYTES_FOR_A_CONNECTION = 4 * 130_000;
+    private static final long MEMORY_BYTES_FOR_A_CONNECTION = 4 * 200_000;
 
     /// Two, and one to spare: a HAProxy without free descriptors does not even answer the daemon.
     private static final int DESCRIPTORS_OF_A_CONNECTION = 3;
@@ -202,10 +205,19 @@ record HaproxyFiles(Path directory) {
         static final String SCRIPT_NAME = "routes.lua";
         static final String TEXT = read("haproxy.cfg")
                 .replace("@LAST_STEPS@", read("last-steps.cfg"))
+                .replace("@HEADER_NAMES@", formatCaseAdjustments())
                 .replace("@GZIP@", read("gzip.cfg"))
                 .replace("@DETOUR@", read("detour.cfg"));
         static final String SCRIPT = read(SCRIPT_NAME);
         static final String DIGEST = Hashes.hex(TEXT + SCRIPT);
+
+        /// Returns the lines that make HAProxy capitalise well-known header names in HTTP/1.1, as Traefik does.
+        private static String formatCaseAdjustments() {
+            return read("header-names.txt")
+                    .lines()
+                    .map(name -> "    h1-case-adjust %s %s".formatted(name.toLowerCase(Locale.ROOT), name))
+                    .collect(Collectors.joining("\n"));
+        }
 
         private static String read(String name) {
             try (InputStream text = Objects.requireNonNull(HaproxyFiles.class.getResourceAsStream(name))) {

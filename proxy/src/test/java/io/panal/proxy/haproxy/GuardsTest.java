@@ -6,20 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.TrafficReport;
-import io.panal.core.codec.Codec;
-import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Service;
-import io.panal.core.model.ServiceSpec;
-import io.panal.core.route.RouteResolver;
 import io.panal.kernel.crypto.TlsContexts;
 import io.panal.kernel.testing.RequiresRoot;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
@@ -34,32 +27,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// From labels to the answers of real HAProxy, without a swarm. The tests' thread has a network namespace of its
-/// own, in which clients have the addresses of the loopback interface.
+/// Tests guards and other rules, from labels to the responses of real HAProxy.
 @ParameterizedClass(name = "HAProxy {0}")
 @ValueSource(strings = {"of this host", "3.0"})
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SAME_THREAD)
 @RequiresRoot
-class GuardsTest {
-    private static final int CLONE_NEWNET = 0x40000000;
+class GuardsTest extends HaproxyHarness {
     private static final String UPGRADE =
             "GET / HTTP/1.1\r\nHost: a.test\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: MDEyMzQ1Njc4OWFiY2RlZg==\r\n\r\n";
     private static final List<String> PROTOCOLS = List.of(
@@ -70,55 +56,11 @@ class GuardsTest {
             "--http2 -d x -H content-type:application/grpc -H te:trailers",
             "--http1.1 -H connection:upgrade -H upgrade:websocket -H sec-websocket-key:MDEyMzQ1Njc4OWFiY2RlZg== -H x-close:1");
 
-    private static String newer;
-    private static String pem;
-    private static List<String> users;
     private static Process application;
-
-    @Parameter
-    private String version;
-
-    @TempDir
-    private Path place;
-
-    private Haproxy haproxy;
-    private RequestCounter counter;
-    private Optional<NetworkOrders.Counted> counted = Optional.empty();
-    private Map<String, String> settings = Map.of();
-    private List<String> nodes = List.of();
-    /// The services whose last task is being replaced.
-    private Set<String> replaced = Set.of();
-
-    private static String run(String script) throws IOException {
-        Process shell = new ProcessBuilder("bash", "-c", script)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        return new String(shell.getInputStream().readAllBytes(), UTF_8).strip();
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) {
-            Thread.sleep(20);
-        }
-    }
 
     @BeforeAll
     static void startApplication() throws Throwable {
-        newer = run(". ../setup/host.sh && panal_https_programs");
-        pem = run(
-                        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=a -keyout - 2>/dev/null")
-                + "\n";
-        users = run("for hash in B m s 2 5; do htpasswd -nb$hash $hash año:1; done | grep .")
-                .lines()
-                .toList();
-        Linker linker = Linker.nativeLinker();
-        assertThat((int) linker.downcallHandle(
-                                linker.defaultLookup().findOrThrow("unshare"),
-                                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT))
-                        .invokeExact(CLONE_NEWNET))
-                .isZero();
-        run("ip link set lo up; for host in 1::1 1::2 2::1; do ip address add fd00:$host dev lo nodad; done");
-        run("ip address add 198.51.100.1/24 dev lo");
+        enterNamespace();
         application = new ProcessBuilder("node", "../program/src/test/resources/web.js").start();
         await(() -> run("curl -s 127.0.0.1:8080/held").equals("held 0"));
     }
@@ -126,74 +68,6 @@ class GuardsTest {
     @AfterAll
     static void stopApplication() {
         application.destroyForcibly();
-    }
-
-    @BeforeEach
-    void startDaemon() {
-        counter = new RequestCounter(new HaproxyFiles(place.resolve("run")));
-        haproxy = new Haproxy(
-                new HaproxyFiles(place.resolve("run")),
-                new AccessLog(place.resolve("log/access")),
-                version.equals("3.0") ? new HaproxyProgram(newer) : HaproxyProgram.OF_HOST,
-                counter);
-    }
-
-    @AfterEach
-    void stopHaproxy() throws Exception {
-        String messages = run("cat %s/run/haproxy.log".formatted(place));
-        haproxy.remove();
-        assertThat(messages).doesNotContain("Lua", "FD limit");
-    }
-
-    /// The auth service `login` listens on port 8080, and not on 1.
-    ///
-    /// @param services the routes of each, then its other labels without their prefix, with `|` between them
-    private void serve(String... services) throws Exception {
-        List<ServiceSpec> specs = new ArrayList<>(List.of(spec("login", Map.of())));
-        for (String service : services) {
-            Map<String, String> labels = new TreeMap<>();
-            for (String label : ("=" + service).replace("|", "|.").split("\\|")) {
-                labels.put(Label.HTTPS.key() + label.split("=", 2)[0], label.split("=", 2)[1]);
-            }
-            specs.add(spec("web" + specs.size(), labels));
-        }
-        serve(specs);
-    }
-
-    private void serve(List<ServiceSpec> specs) throws Exception {
-        RouteResolver resolver =
-                RouteResolver.among(specs, new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")));
-        var task = new NetworkOrders.Backend("task", "127.0.0.1", List.of());
-        List<NetworkOrders.Balanced> balanced = specs.stream()
-                .map(spec -> new NetworkOrders.Balanced(
-                        new Id<>(spec.name()),
-                        spec.name(),
-                        List.of(),
-                        "",
-                        replaced.contains(spec.name()) ? List.of() : List.of(task),
-                        List.of(),
-                        resolver.resolve(spec, users).routes(),
-                        List.of(1, 8080),
-                        replaced.contains(spec.name()),
-                        counted,
-                        Optional.empty(),
-                        List.of()))
-                .toList();
-        counter.traffic().follow(balanced);
-        haproxy.match(Sites.of(
-                balanced,
-                new NetworkOrders.Https(
-                        "thumb",
-                        List.of(new NetworkOrders.Served("a.test", pem), new NetworkOrders.Served("www.a.test", pem)),
-                        List.of(),
-                        List.of("own"),
-                        new HttpsSettings(settings)),
-                nodes));
-    }
-
-    private static ServiceSpec spec(String name, Map<String, String> labels) {
-        return Codec.JSON.bind(
-                Codec.JSON.tree(Map.of("Name", name, "Labels", labels, "TaskTemplate", Map.of())), ServiceSpec.class);
     }
 
     /// Head and body.
@@ -383,8 +257,9 @@ class GuardsTest {
                 .doesNotContain("cookie");
         for (String protocol : List.of("--http1.1", "--http2", "--http2 -d x")) {
             assertThat(curl(protocol + " --compressed https://a.test/text"))
-                    .contains("content-encoding: gzip", "x-note: " + text)
-                    .doesNotContain("server:")
+                    .containsIgnoringCase("content-encoding: gzip")
+                    .contains("x-note: " + text)
+                    .doesNotContainIgnoringCase("server:")
                     .endsWith("text ".repeat(9000).strip());
         }
         assertThat(status("--http1.1 --data-binary @<(seq 50000) https://a.test/"))
@@ -537,7 +412,9 @@ class GuardsTest {
         String request = " https://a.test/ -H 'cookie: user=ana; token=%s'";
 
         assertThat(curl(protocol + request.formatted("x".repeat(16 << 10))))
-                .contains(" 200", "set-cookie: session=renewed", "set-cookie: seen=1", "x".repeat(16 << 10));
+                .contains(" 200", "x".repeat(16 << 10))
+                .containsIgnoringCase("set-cookie: session=renewed")
+                .containsIgnoringCase("set-cookie: seen=1");
     }
 
     /// On a busy host the daemon answers late.

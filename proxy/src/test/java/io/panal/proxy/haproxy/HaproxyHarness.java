@@ -1,0 +1,152 @@
+package io.panal.proxy.haproxy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Id;
+import io.panal.core.model.Label;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.route.RouteResolver;
+import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+
+/// Runs a real HAProxy for each test, with the routes that labels give, without a swarm. The tests' thread has a
+/// network namespace of its own, in which clients have the addresses of the loopback interface.
+abstract class HaproxyHarness {
+    private static final int CLONE_NEWNET = 0x40000000;
+
+    static String newer;
+    static String pem;
+    static List<String> users;
+
+    @Parameter
+    String version;
+
+    @TempDir
+    Path place;
+
+    Haproxy haproxy;
+    RequestCounter counter;
+    Optional<NetworkOrders.Counted> counted = Optional.empty();
+    Map<String, String> settings = Map.of();
+    List<String> nodes = List.of();
+    /// The services whose last task is being replaced.
+    Set<String> replaced = Set.of();
+
+    static String run(String script) throws IOException {
+        Process shell = new ProcessBuilder("bash", "-c", script)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        return new String(shell.getInputStream().readAllBytes(), UTF_8).strip();
+    }
+
+    static void await(Callable<Boolean> condition) throws Exception {
+        while (!condition.call()) {
+            Thread.sleep(20);
+        }
+    }
+
+    /// Installs HAProxy 3.0, and moves this thread into a new network namespace.
+    static void enterNamespace() throws Throwable {
+        newer = run(". ../setup/host.sh && panal_https_programs");
+        pem = run(
+                        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=a -keyout - 2>/dev/null")
+                + "\n";
+        users = run("for hash in B m s 2 5; do htpasswd -nb$hash $hash año:1; done | grep .")
+                .lines()
+                .toList();
+        Linker linker = Linker.nativeLinker();
+        assertThat((int) linker.downcallHandle(
+                                linker.defaultLookup().findOrThrow("unshare"),
+                                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT))
+                        .invokeExact(CLONE_NEWNET))
+                .isZero();
+        run("ip link set lo up; for host in 1::1 1::2 2::1; do ip address add fd00:$host dev lo nodad; done");
+        run("ip address add 198.51.100.1/24 dev lo");
+    }
+
+    @BeforeEach
+    void startDaemon() {
+        counter = new RequestCounter(new HaproxyFiles(place.resolve("run")));
+        haproxy = new Haproxy(
+                new HaproxyFiles(place.resolve("run")),
+                new AccessLog(place.resolve("log/access")),
+                version.equals("3.0") ? new HaproxyProgram(newer) : HaproxyProgram.OF_HOST,
+                counter);
+    }
+
+    @AfterEach
+    void stopHaproxy() throws Exception {
+        String messages = run("cat %s/run/haproxy.log".formatted(place));
+        haproxy.remove();
+        assertThat(messages).doesNotContain("Lua", "FD limit");
+    }
+
+    /// The auth service `login` listens on port 8080, and not on 1.
+    ///
+    /// @param services the routes of each, then its other labels without their prefix, with `|` between them
+    void serve(String... services) throws Exception {
+        List<ServiceSpec> specs = new ArrayList<>(List.of(spec("login", Map.of())));
+        for (String service : services) {
+            Map<String, String> labels = new TreeMap<>();
+            for (String label : ("=" + service).replace("|", "|.").split("\\|")) {
+                labels.put(Label.HTTPS.key() + label.split("=", 2)[0], label.split("=", 2)[1]);
+            }
+            specs.add(spec("web" + specs.size(), labels));
+        }
+        serve(specs);
+    }
+
+    void serve(List<ServiceSpec> specs) throws Exception {
+        RouteResolver resolver =
+                RouteResolver.among(specs, new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")));
+        var task = new NetworkOrders.Backend("task", "127.0.0.1", List.of());
+        List<NetworkOrders.Balanced> balanced = specs.stream()
+                .map(spec -> new NetworkOrders.Balanced(
+                        new Id<>(spec.name()),
+                        spec.name(),
+                        List.of(),
+                        "",
+                        replaced.contains(spec.name()) ? List.of() : List.of(task),
+                        List.of(),
+                        resolver.resolve(spec, users).routes(),
+                        List.of(1, 8080),
+                        replaced.contains(spec.name()),
+                        counted,
+                        Optional.empty(),
+                        List.of()))
+                .toList();
+        counter.traffic().follow(balanced);
+        haproxy.match(Sites.of(
+                balanced,
+                new NetworkOrders.Https(
+                        "thumb",
+                        List.of(new NetworkOrders.Served("a.test", pem), new NetworkOrders.Served("www.a.test", pem)),
+                        List.of(),
+                        List.of("own"),
+                        new HttpsSettings(settings)),
+                nodes));
+    }
+
+    static ServiceSpec spec(String name, Map<String, String> labels) {
+        return Codec.JSON.bind(
+                Codec.JSON.tree(Map.of("Name", name, "Labels", labels, "TaskTemplate", Map.of())), ServiceSpec.class);
+    }
+}

@@ -1,0 +1,74 @@
+package io.panal.proxy.haproxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.kernel.testing.RequiresRoot;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Sends the same requests to one application through real Traefik and through a route, with `compare.js`.
+@ParameterizedClass(name = "HAProxy {0}")
+@ValueSource(strings = {"of this host", "3.0"})
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SAME_THREAD)
+@RequiresRoot
+class TraefikComparisonTest extends HaproxyHarness {
+    private static final String TRAEFIK = "/var/cache/panal/traefik";
+    private static final Path RESOURCES = Path.of("src/test/resources");
+
+    private static Process traefik;
+
+    /// A pattern for lines of `compare.js`, and the first cell of the manual's row that describes them.
+    private record KnownDifference(String row, String pattern) {}
+
+    @BeforeAll
+    static void startTraefik() throws Throwable {
+        assertThat(run("../setup/test-program traefik %s && echo installed".formatted(TRAEFIK)))
+                .endsWith("installed");
+        enterNamespace();
+        traefik = new ProcessBuilder(
+                        TRAEFIK + "/bin/traefik",
+                        "--global.checkNewVersion=false",
+                        "--entryPoints.websecure.address=127.0.0.2:8443",
+                        "--providers.file.filename=" + RESOURCES.resolve("traefik.yaml"))
+                .redirectOutput(Path.of("target/traefik.log").toFile())
+                .redirectErrorStream(true)
+                .start();
+        await(() -> run("curl -sk -H host:a.test https://127.0.0.2:8443").equals("Bad Gateway"));
+    }
+
+    @AfterAll
+    static void stopTraefik() {
+        traefik.destroyForcibly();
+    }
+
+    @Test
+    void eachDifferenceFromTraefikIsARowOfTheManual() throws Exception {
+        serve("a.test:8080", "a.test/guarded:8080|auth=login:8080/auth|auth.headers=Authorization");
+        List<KnownDifference> known = Files.readAllLines(RESOURCES.resolve("differences.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split(" +=> ", 2))
+                .map(parts -> new KnownDifference(parts[0], parts[1]))
+                .toList();
+
+        List<String> lines =
+                run("node " + RESOURCES.resolve("compare.js")).lines().toList();
+
+        assertThat(lines).last().asString().matches("compared [0-9]{3} exchanges");
+        List<String> differences = lines.subList(0, lines.size() - 1);
+        assertThat(differences)
+                .filteredOn(line -> known.stream().noneMatch(difference -> line.matches(difference.pattern())))
+                .isEmpty();
+        assertThat(differences).anyMatch(line -> line.contains("X-Made-Up"));
+        assertThat(Files.readString(Path.of("../docs/reference/traefik.md")))
+                .contains(known.stream()
+                        .map(difference -> "| " + difference.row() + " |")
+                        .toList());
+    }
+}
