@@ -217,6 +217,16 @@ class StackDeploymentTest {
     }
 
     @Test
+    void thePreviewOfRoutesNamesTheRangeToTrust() {
+        client.expect(0, "network create -d overlay proxy");
+        client.expect(
+                0,
+                "service create -d --name web --network proxy -l traefik.enable=true -l traefik.http.routers.r.rule=Host(`a.test`) -l traefik.http.services.s.loadbalancer.server.port=80 web:1");
+
+        assertThat(client.expect(0, "route preview")).contains("trusted proxies, add 10.0.0.0/24\n");
+    }
+
+    @Test
     void aPortMovesFromOneServiceToAnother() {
         String port = ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80, \"PublishedPort\": %d}]}";
         client.deploy(new StackText()

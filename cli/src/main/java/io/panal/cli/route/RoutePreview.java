@@ -5,6 +5,8 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.ListKind;
+import io.panal.client.json.JsonObject;
+import io.panal.client.route.ProxySource;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import io.panal.core.model.HttpsSettings;
@@ -86,6 +88,12 @@ final class RoutePreview implements Subcommand.Action {
                 session.err().println("Warning: %s (%s)".formatted(text, String.join(", ", names))));
         if (!files.knowsEntryPoints()) {
             session.err().println(TraefikReader.NO_ENTRY_POINTS);
+        }
+        if (!owners.isEmpty()) {
+            // Docker's ingress network says nothing about Panal's.
+            boolean isOfPanal = !isOfFiles && session.engine().isPanal();
+            List<JsonObject> networks = isOfPanal ? session.engine().list(Operation.NETWORK_LIST) : List.of();
+            session.err().println("Note: " + ProxySource.describe(networks));
         }
         String format = arguments.text("format");
         session.out().print(LISTING.render(format, rows));

@@ -92,6 +92,7 @@ class RoutePreviewTest {
     @CsvSource(delimiter = ';', textBlock = """
             api                                           ; r.middlewares=Staff@file  ; a.test [allow, users, compress] ok
             api                                           ; r.middlewares=sso@file    ; a.test [auth] ok
+            api                                           ; r.tls=true                ; trusted proxies, add the subnets that
             api                                           ; r.middlewares=sso         ; [] no service defines
             api                                           ; r.middlewares=geo@file    ; [] middleware geo@file: Panal does not
             api                                           ; r.middlewares=listed@file ; [] middleware listed@file: Panal has not read

@@ -1,6 +1,7 @@
 package io.panal.client.migration;
 
 import io.panal.client.json.JsonObject;
+import io.panal.client.route.ProxySource;
 import io.panal.client.volume.DockerVolumes;
 import io.panal.client.volume.DockerVolumes.Found;
 import io.panal.core.model.HttpsSettings;
@@ -177,6 +178,12 @@ record ServiceChecks(Survey survey, Findings findings) {
                         survey.panal().services().values().stream().map(service -> service.strings("Spec.Labels")))
                 .anyMatch(labels -> labels.containsKey(Label.HTTPS.key())
                         || (readsLabels && Boolean.parseBoolean(labels.get("traefik.enable"))));
+        boolean omitsTraefik = survey.services().stream()
+                .anyMatch(service -> isTraefik(service) && request.omitted().contains(service.name()));
+        if (omitsTraefik || (needsTraefik && readsLabels)) {
+            findings.note(
+                    "routes", ProxySource.describe(survey.panal().networks().values()));
+        }
         for (DockerService service : survey.services()) {
             boolean isMoving =
                     plans.stream().anyMatch(plan -> plan.service().id().equals(service.id()));

@@ -1,5 +1,6 @@
 package io.panal.client.migration;
 
+import io.panal.client.route.ProxySource;
 import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,7 +33,10 @@ public final class SwarmImport {
                     List.of(
                             "panal route settings --traefik-labels --accept-terms --traefik-from "
                                     + swarms.dockerAddress().name(),
-                            "and add to the move: --without " + proxy.name()));
+                            "and add to the move: --without " + proxy.name(),
+                            "then "
+                                    + ProxySource.describe(
+                                            survey.panal().networks().values())));
         }
         print(swarms, "Good to know:", findings.notes());
         print(swarms, "Cannot move yet:", findings.obstacles());

@@ -8,6 +8,7 @@ import io.panal.client.volume.DockerVolumes.Listing;
 import io.panal.client.volume.DockerVolumes.State;
 import io.panal.client.volume.DockerVolumes.User;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,33 @@ class ServicePlanTest {
                     .forEach(held -> carried.add(held.toPanal(listing).name() + "@" + held.node()));
         }
         return String.join(" ", findings.obstacles().isEmpty() ? carried : findings.obstacles());
+    }
+
+    @Test
+    void aMoveWithoutTraefikNamesTheRangeToTrust() throws IOException {
+        service.make("Spec")
+                .put("Name", "edge")
+                .make("TaskTemplate.ContainerSpec")
+                .put("Image", "traefik:v3");
+        JsonObject ingress = JsonObject.empty().put("Ingress", true);
+        ingress.make("IPAM").put("Config", List.of(Map.of("Subnet", "10.7.0.0/24"), Map.of("Subnet", "10.7.4.0/24")));
+        var panal = new Inventory(
+                JsonObject.empty(),
+                List.of(),
+                Map.of(),
+                Map.of(),
+                Map.of("mesh", ingress),
+                Map.of(),
+                Map.of(),
+                Map.of());
+        var survey = new Survey(swarm(Map.of("edge", service)), panal, new Listing(volumes, List.of(), List.of()));
+        var checks = new ServiceChecks(survey, new Findings());
+
+        checks.checkProxies(List.of(), new MoveRequest(Set.of(), Set.of(), false, Duration.ZERO));
+        assertThat(checks.findings().notes()).isEmpty();
+
+        checks.checkProxies(List.of(), new MoveRequest(Set.of(), Set.of("edge"), false, Duration.ZERO));
+        assertThat(checks.findings().notes()).anyMatch(note -> note.endsWith("add 10.7.0.0/24 and 10.7.4.0/24"));
     }
 
     @Test

@@ -1,0 +1,26 @@
+package io.panal.client.route;
+
+import io.panal.client.json.JsonObject;
+import java.util.Collection;
+import java.util.List;
+
+/// Names the addresses from which the requests of routes reach an application, for its list of trusted proxies.
+public final class ProxySource {
+    private ProxySource() {}
+
+    /// Returns a note for a user who replaces Traefik.
+    ///
+    /// @param networks the networks of Panal's swarm; empty if they are unknown
+    public static String describe(Collection<JsonObject> networks) {
+        List<String> subnets = networks.stream()
+                .filter(network -> network.isTrue("Ingress"))
+                .flatMap(network -> network.trees("IPAM.Config").stream())
+                .map(range -> range.text("Subnet"))
+                .toList();
+        String range = subnets.isEmpty()
+                ? "the subnets that `panal network inspect ingress` shows in Panal's swarm"
+                : String.join(" and ", subnets);
+        return "requests come from Panal's ingress network instead of Traefik's network: if an application lists its trusted proxies, add "
+                + range;
+    }
+}
