@@ -21,6 +21,7 @@ import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
 import io.panal.core.manager.turn.Names;
 import io.panal.core.manager.turn.Quarantine;
+import io.panal.core.manager.turn.TimeSlice;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.VolumeSteps;
 import io.panal.core.model.Id;
@@ -81,8 +82,8 @@ final class Leadership {
     private boolean postponed;
     /// Whether the effects of the present event have a response to an administrator or a node.
     private boolean hasUnsentResponse;
-    /// Whether the present event's turn has taken so long that the orders wait for the next event.
-    private boolean hasRunLong;
+    /// Whether the last turn took so long that the orders wait for the next event, though never for two.
+    private boolean hasPostponedOrders;
 
     private int batchChanges;
     private long batches;
@@ -302,6 +303,7 @@ final class Leadership {
     /// orders.
     void advance(Instant clock, List<ManagerEffect> effects) {
         Instant now = time(clock);
+        Duration begin = cpuClock.read();
         dispatcher.watch(view, now);
         traffic.tick(view, now).ifPresent(routes -> {
             effects.add(new ManagerEffect.Counted(routes));
@@ -341,10 +343,11 @@ final class Leadership {
             }
         }
         hasUnsentResponse = false;
-        if (!hasRunLong) {
+        hasPostponedOrders = !hasPostponedOrders && cpuClock.read().minus(begin).compareTo(TimeSlice.TURN_MAX) >= 0;
+        if (!hasPostponedOrders) {
             effects.addAll(dispatcher.orders(view, now, cpuClock));
         }
-        hasRunLong = false;
+
         quarantine.takeFaults().forEach(fault -> effects.add(new ManagerEffect.Survived(fault)));
         if (!quarantined.equals(quarantine.reasons())) {
             quarantined = quarantine.reasons();
@@ -379,7 +382,7 @@ final class Leadership {
             return;
         }
         postponed = turn.isPostponed();
-        hasRunLong = turn.hasRunLong();
+
         if (turn.draft().isEmpty()
                 && decisions.isEmpty()
                 && !dispatcher.leases().needsCommit()) {

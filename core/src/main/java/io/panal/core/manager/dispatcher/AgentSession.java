@@ -15,12 +15,15 @@ import java.util.TreeSet;
 
 /// A session of a node's agent, and the orders that the leader has sent in it.
 final class AgentSession {
+    private static final int POSTPONEMENTS_MAX = 3;
+
     private static final int UNACKNOWLEDGED_MOST = 64;
 
     private final ManagerEvent.SessionOpened opened;
     private Optional<Assignments> told = Optional.empty();
     private final TaskOrders tasks;
     private final VolumeOrders volumes;
+    private int postponements;
 
     /// The node gets no further orders before this time.
     private Instant restsUntil = Instant.EPOCH;
@@ -44,6 +47,11 @@ final class AgentSession {
     ManagerEvent.SessionOpened openedWith(Membership.Report report) {
         return new ManagerEvent.SessionOpened(
                 opened.node(), name(), opened.description(), opened.address(), Optional.of(report));
+    }
+
+    /// Counts one more event for which the due orders wait; returns false if they have waited often enough.
+    boolean tryPostpone() {
+        return postponements++ < POSTPONEMENTS_MAX;
     }
 
     VolumeOrders volumes() {
@@ -119,6 +127,7 @@ final class AgentSession {
     Optional<Assignments> tell(Assignments desired, long state) {
         version = matched(state);
         stale = tasks.nextStop();
+        postponements = 0;
         outSince.keySet().retainAll(tasks.leaving());
         // The network can contain thousands of services, so it is compared only once.
         boolean isSameNetwork =

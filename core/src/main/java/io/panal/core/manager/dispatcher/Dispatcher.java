@@ -2,6 +2,7 @@ package io.panal.core.manager.dispatcher;
 
 import io.panal.core.Jumps;
 import io.panal.core.agent.Assignments;
+import io.panal.core.agent.VolumeOrder;
 import io.panal.core.fence.Fences;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
@@ -38,6 +39,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /// Keeps the sessions of nodes: processes their heartbeats and reports, finds silent nodes, and sends each node
 /// its orders.
@@ -63,6 +65,7 @@ public final class Dispatcher {
     /// Factor by which the time to reconnect may grow while nodes are still connecting.
     private static final int RECONNECTION_EXTENDED = 4;
 
+    private static final Duration COSTLY_ORDERS = Duration.ofMillis(40);
     private static final Duration SPACING_PER_ORDER = Duration.ofNanos(100_000);
     private static final int SPACED_ORDERS_MAX = 3_000;
 
@@ -536,7 +539,7 @@ public final class Dispatcher {
             AgentSession session = sessions.get(id);
             if (session != null) {
                 try {
-                    orders(id, session, departures, new Moment(now, jumps), common)
+                    orders(id, session, departures, new Moment(now, jumps), common, clock)
                             .ifPresent(effects::add);
                 } catch (RuntimeException | StackOverflowError failure) {
                     blame(id, failure);
@@ -550,7 +553,12 @@ public final class Dispatcher {
     }
 
     private Optional<ManagerEffect> orders(
-            Id<Node> id, AgentSession session, Departures departures, Moment moment, Orders.Common common) {
+            Id<Node> id,
+            AgentSession session,
+            Departures departures,
+            Moment moment,
+            Orders.Common common,
+            CpuClock clock) {
         View view = common.view();
         Optional<Node> node = view.nodes().find(id);
         if (node.isEmpty()) {
@@ -563,21 +571,28 @@ public final class Dispatcher {
             session.registering();
             return Optional.empty();
         }
+        Duration end = clock.read().plus(COSTLY_ORDERS);
+        // Each part of the orders is kept, so after a costly part the rest can wait for the next event.
+        BooleanSupplier mustPause = () -> clock.read().compareTo(end) >= 0 && session.tryPostpone();
+        List<VolumeOrder> volumes = session.volumes().update(common);
+        if (mustPause.getAsBoolean()) {
+            return Optional.empty();
+        }
         session.tasks().update(common, moment.now(), task -> departures.end(task, session, moment));
         if (session.tasks().leaving().isEmpty()) {
             awaiting.remove(id);
         } else {
             awaiting.add(id);
         }
-        Optional<Assignments> next = session.tell(
-                Orders.of(
-                        node.get(),
-                        common,
-                        endpoints,
-                        session.tasks(),
-                        session.volumes(),
-                        checklists.of(node.get(), view)),
-                view.version());
+        if (mustPause.getAsBoolean()) {
+            return Optional.empty();
+        }
+        Assignments desired =
+                Orders.of(node.get(), common, endpoints, session.tasks(), volumes, checklists.of(node.get(), view));
+        if (mustPause.getAsBoolean()) {
+            return Optional.empty();
+        }
+        Optional<Assignments> next = session.tell(desired, view.version());
         next.ifPresent(orders -> session.rest(queue.sent(moment.now(), spacingAfter(orders), sessions.size())));
         return next.map(orders -> new ManagerEffect.Assign(id, session.name(), orders));
     }

@@ -4,6 +4,7 @@ import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.HostChecklist;
 import io.panal.core.agent.LogRetention;
+import io.panal.core.agent.VolumeOrder;
 import io.panal.core.expansion.TaskPayloads;
 import io.panal.core.manager.endpoints.Endpoints;
 import io.panal.core.manager.orchestrator.Preparation;
@@ -78,12 +79,12 @@ final class Orders {
             Common common,
             Endpoints endpoints,
             TaskOrders tasks,
-            VolumeOrders volumes,
+            List<VolumeOrder> volumes,
             HostChecklist checklist) {
         return new Assignments(
                 0,
                 tasks.assignments(),
-                volumes.update(common),
+                volumes,
                 endpoints.of(node, tasks.networks(), common.view()),
                 common.managers(),
                 common.heartbeat(),

@@ -8,7 +8,7 @@ import java.time.Duration;
 public final class TimeSlice {
     public static final Duration LENGTH = Duration.ofMillis(5);
     /// No slice begins after those of the same turn have taken so long.
-    static final Duration TURN_MAX = Duration.ofMillis(50);
+    public static final Duration TURN_MAX = Duration.ofMillis(50);
 
     private final CpuClock clock;
     private Duration spent = Duration.ZERO;
