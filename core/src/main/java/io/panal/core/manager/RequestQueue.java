@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// The commands that wait for a turn. Those of administrators and nodes come first, in the order of their arrival.
 ///
 /// Each deployer has a token bucket of the leader's CPU time. Its commands wait while the bucket is empty, so costly
-/// commands slow down only their sender.
+/// commands slow down their sender. Other deployers wait only for the pause of the [SlicePacer].
 final class RequestQueue {
     /// The admissions of all busy deployers together get one part in so many of the leader's time. Most commands
     /// cause some times more work in the steps and orders that follow.
