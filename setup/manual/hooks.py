@@ -25,7 +25,8 @@ BORROWED = {
 }
 # Their words would hide the pages for users among the results.
 UNSEARCHED = ("decisions/", "internals/measurements", "internals/findings", "internals/benchmarks", "reference/changelog")
-CODE_OR_LINK = re.compile(r"^```.*?^```|`[^`\n]*`|\[([^\]]*)\]\(([^)\s]+)\)", re.M | re.S)
+# The text of a link may contain one level of brackets, as in [`panal events [STACK]`](events.md).
+CODE_OR_LINK = re.compile(r"^```.*?^```|`[^`\n]*`|\[((?:[^\[\]]|\[[^\[\]]*\])*)\]\(([^)\s]+)\)", re.M | re.S)
 SEARCH = pathlib.Path(__file__).with_name("search.js")
 log = logging.getLogger("mkdocs.panal")
 
