@@ -56,7 +56,7 @@ final class StandbySteps {
     /// Takes the volumes whose time has come.
     List<String> due(Instant now) {
         List<String> names = new ArrayList<>();
-        while (!wakeAt().isAfter(now)) {
+        while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
             names.add(byTime.removeFirst().volume());
         }
         names.forEach(looks::remove);
