@@ -57,6 +57,7 @@ final class RoutePreview implements Subcommand.Action {
                         : session.engine().get(Operation.SWARM_INSPECT).strings("Spec.Labels"),
                 arguments);
         labels.put(Label.HTTPS_TRAEFIK_LABELS.key(), "true");
+        RouteSettings.acceptConstraintLabels(labels);
         var settings = new HttpsSettings(labels);
         Optional<String> refusal =
                 settings.settings().errors().stream().map(LabelError::message).findFirst();

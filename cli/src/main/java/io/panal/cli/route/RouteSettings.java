@@ -16,6 +16,7 @@ import io.panal.core.access.Operation;
 import io.panal.core.codec.Release;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Label;
+import io.panal.core.model.Route;
 import io.panal.core.model.TraefikFiles;
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
@@ -57,6 +58,7 @@ final class RouteSettings implements Subcommand.Action {
             CommandUsage.Arity.NONE);
 
     private static final String SECRET_PREFIX = "panal-traefik-";
+    private static final String NODE_RELEASE = "Description.Engine.EngineVersion";
 
     private RouteSettings() {}
 
@@ -72,6 +74,10 @@ final class RouteSettings implements Subcommand.Action {
         JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
         Map<String, String> labels = changed(swarm.strings("Spec.Labels"), arguments);
         Optional<TraefikFiles> files = traefikFiles(new HttpsSettings(labels), arguments, session);
+        if (arguments.isOn("traefik-labels")
+                && findOlderNode(session.engine(), Route.EXTENDED_RELEASE).isEmpty()) {
+            acceptConstraintLabels(labels);
+        }
         store(swarm, labels, files, session.engine());
         var settings = new HttpsSettings(labels);
         session.out().print("""
@@ -155,7 +161,7 @@ final class RouteSettings implements Subcommand.Action {
         // A digest in the name would let its readers guess at the content.
         String secret = SECRET_PREFIX + UUID.randomUUID().toString().substring(0, 8);
         if (files.isPresent()) {
-            requireRelease(engine);
+            requireRelease(engine, files.get().neededRelease());
             engine.post(
                     Operation.SECRET_CREATE,
                     Map.of("Name", secret, "Data", files.get().secretData()));
@@ -186,15 +192,27 @@ final class RouteSettings implements Subcommand.Action {
     }
 
     /// The manager that answers may itself be too old to refuse.
-    private static void requireRelease(EngineClient engine) throws CommandFailure, IOException {
-        for (JsonObject node : engine.list(Operation.NODE_LIST)) {
-            String release = node.text("Description.Engine.EngineVersion");
-            if (!release.isEmpty() && Release.isOlder(release, TraefikFiles.RELEASE)) {
-                throw CommandFailure.because(
-                        "Traefik's files need Panal %s on all nodes, and %s runs %s: upgrade it first"
-                                .formatted(TraefikFiles.RELEASE, node.text("Description.Hostname"), release));
-            }
+    private static void requireRelease(EngineClient engine, String needed) throws CommandFailure, IOException {
+        Optional<JsonObject> older = findOlderNode(engine, needed);
+        if (older.isPresent()) {
+            throw CommandFailure.because("Traefik's files need Panal %s on all nodes, and %s runs %s: upgrade it first"
+                    .formatted(
+                            needed,
+                            older.get().text("Description.Hostname"),
+                            older.get().text(NODE_RELEASE)));
         }
+    }
+
+    private static Optional<JsonObject> findOlderNode(EngineClient engine, String release) throws IOException {
+        return engine.list(Operation.NODE_LIST).stream()
+                .filter(node -> !node.text(NODE_RELEASE).isEmpty() && Release.isOlder(node.text(NODE_RELEASE), release))
+                .findFirst();
+    }
+
+    /// Accepts all constraint labels, unless the user has named some. The setting's default is narrower, so that
+    /// an upgrade alone publishes no service.
+    static void acceptConstraintLabels(Map<String, String> labels) {
+        labels.putIfAbsent(Label.HTTPS_TRAEFIK_CONSTRAINT_LABELS.key(), "traefik-public,*");
     }
 
     /// Writes the label only where it is needed: see [HttpsSettings#readsTraefikLabels].
@@ -229,6 +247,8 @@ final class RouteSettings implements Subcommand.Action {
                         Label.HTTPS_CLIENT_LIMIT.key(),
                         "traefik-entrypoints",
                         Label.HTTPS_TRAEFIK_ENTRYPOINTS.key(),
+                        "traefik-constraint-labels",
+                        Label.HTTPS_TRAEFIK_CONSTRAINT_LABELS.key(),
                         "trusted-proxies",
                         Label.HTTPS_TRUSTED_PROXIES.key())
                 .forEach((option, label) -> {

@@ -30,12 +30,15 @@ final class TraefikReader {
     static final String OPTIONS = """
             --traefik-file list   Traefik's file or directory, if it is not found: PATH, config:NAME, or PATH-IN-TRAEFIK=COPY
             --traefik-service string   Traefik's service, if it is not found or there are several
+            --traefik-constraint-labels string   Values of traefik.constraint-label that mean a public Traefik, with commas
             """;
 
     static final String NO_ENTRY_POINTS =
             "Warning: Panal has not seen Traefik's static configuration, whose entry points may have guards: name it with --traefik-file";
 
     private static final Pattern ON_ALL_ADDRESSES = Pattern.compile("(?:0\\.0\\.0\\.0|\\[::])?:([0-9]{1,5})(/tcp)?");
+    private static final Pattern ROUTER_OPTION = Pattern.compile(
+            "rule(syntax)?|service|entrypoints|middlewares|priority|observability.*|tls(\\.(certresolver|options|domains))?");
     private static final List<String> STATIC_FILES = Stream.of("/etc/traefik/", "/", "/root/.config/", "./")
             .flatMap(directory -> Stream.of("toml", "yaml", "yml").map(type -> directory + "traefik." + type))
             .toList();
@@ -47,12 +50,16 @@ final class TraefikReader {
     private final Map<String, String> options = new TreeMap<>();
     private final Map<String, TraefikMiddleware> middlewares = new TreeMap<>();
     private final Map<String, RouteClaim.Router> routers = new TreeMap<>();
+    private final Map<String, String> targets = new TreeMap<>();
+    private final Map<String, Map<String, String>> routerOptions = new TreeMap<>();
+    private final TraefikBackends backends;
     private final Map<String, List<String>> tlsOptions = new TreeMap<>();
 
     private TraefikReader(ServiceSource swarm, Optional<TraefikService> traefik, Session session) {
         this.swarm = swarm;
         this.traefik = traefik;
         this.session = session;
+        this.backends = new TraefikBackends(swarm.specs(), traefik.map(service -> ServiceSource.spec(service.spec())));
         this.mounts = new TraefikMounts(traefik.map(TraefikService::container).orElse(JsonObject.empty()), swarm);
     }
 
@@ -88,6 +95,7 @@ final class TraefikReader {
         for (JsonObject content : dynamic) {
             add(content);
         }
+        routerOptions.forEach(this::addRouter);
         traefik.ifPresent(service -> addLabels(ServiceSource.spec(service.spec())));
         warnOfOptions();
         String provider = hasOption("providers\\.swarm.*") ? "providers.swarm." : "providers.docker.";
@@ -99,7 +107,8 @@ final class TraefikReader {
                 entryPoints(),
                 option(provider + "constraints"),
                 hasOption("providers\\.(swarm|docker\\.swarmmode).*")
-                        && Booleans.isTrue(options.getOrDefault(provider + "exposedbydefault", "true")));
+                        && Booleans.isTrue(options.getOrDefault(provider + "exposedbydefault", "true")),
+                targets);
     }
 
     /// @return the dynamic files among them, which take the place of all that Traefik names
@@ -177,18 +186,44 @@ final class TraefikReader {
                 throw CommandFailure.because("the priority of Traefik's router %s is no number".formatted(name));
             }
             if (!router.getOrDefault("service", "").matches("(api|dashboard|ping|prometheus)@internal")) {
-                routers.put(
-                        routers.containsKey(name) ? name + " " + routers.size() : name,
-                        RouteClaim.Router.of(router, 1, false));
-                say("Warning: the router %s gets no route: Panal serves only the routers in labels".formatted(name));
+                routerOptions.put(routerOptions.containsKey(name) ? name + " " + routerOptions.size() : name, router);
             }
         }
+        content.tree("http.services").map().forEach((name, part) -> backends.define(name, JsonObject.of(part)));
         if (content.has("tcp.routers") || content.has("udp.routers")) {
             say("Warning: Panal does not serve the routers for TCP and UDP in Traefik's files");
         }
         if (content.has("tls.certificates") || content.has("tls.stores")) {
             say(
                     "Warning: Panal orders its own certificates; to keep one of Traefik's, use the label io.panal.https.certificate");
+        }
+    }
+
+    /// Adds a router of the files. One that Panal cannot serve stays without a target, because it may be a guard.
+    private void addRouter(String name, Map<String, String> router) {
+        try {
+            requireUnderstood(router);
+            TraefikBackends.Backend backend = backends.find(router.getOrDefault("service", ""));
+            var served = RouteClaim.Router.of(router, backend.port(), false);
+            routers.put(name, backend.usesTls() ? served.withBackendTls() : served);
+            targets.put(name, backend.service());
+            backends.ignoredOptions(router.getOrDefault("service", ""))
+                    .forEach(option -> say(
+                            "Warning: the option %s of the service behind %s has no effect".formatted(option, name)));
+        } catch (CommandFailure unserved) {
+            routers.put(name, RouteClaim.Router.of(router, 1, false));
+            say("Warning: the router %s gets no route: %s".formatted(name, unserved.text()));
+        }
+    }
+
+    private static void requireUnderstood(Map<String, String> router) throws CommandFailure {
+        for (String option : router.keySet()) {
+            if (!ROUTER_OPTION.matcher(option).matches()) {
+                throw CommandFailure.because("Panal does not understand its option " + option);
+            }
+        }
+        if (!RouteClaim.Router.understands(router.getOrDefault("rule", ""))) {
+            throw CommandFailure.because("Panal does not understand its rule");
         }
     }
 
@@ -207,7 +242,7 @@ final class TraefikReader {
     private void addLabels(ServiceSpec spec) {
         TraefikMiddleware.allOf(spec.labels()).forEach(middlewares::putIfAbsent);
         spec.routeClaim().routers().stream()
-                .filter(router -> !router.vagueHosts().isEmpty())
+                .filter(RouteClaim.Router::reachesBeyondKeys)
                 .forEach(router -> routers.put("%d of service %s".formatted(routers.size() + 1, spec.name()), router));
         RouteResolver resolver = RouteResolver.among(swarm.specs(), HttpsSettings.NONE);
         middlewares.replaceAll((_, middleware) -> middleware

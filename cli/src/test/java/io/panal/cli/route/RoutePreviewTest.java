@@ -121,7 +121,8 @@ class RoutePreviewTest {
     @CsvSource(delimiter = ';', textBlock = """
             tls: {options: {default: {clientAuth: {caFiles: [ca]}}}}                          ; [] the TLS options default
             http: {middlewares: {gzip: {ipAllowList: {sourceRange: [10.0.0.1]}}}}             ; define it twice
-            http: {routers: {x: {rule: "PathPrefix(`/admin`)", middlewares: [lan]}}}          ; x@file comes first
+            http: {routers: {x: {rule: "PathPrefix(`/admin`)", middlewares: [lan]}}}          ; a.test [except /admin*, compress] ok
+            http: {routers: {x: {rule: "PathPrefix(`/`)", middlewares: [lan]}}}               ; x@file comes first
             http: {routers: {x: {rule: "Host(`a.test`) && Method(`PUT`)"}}}                   ; x@file comes first
             http: {routers: {x: {rule: "HostRegexp(`^(a|b).test$`)", middlewares: [geo]}}}    ; x@file comes first
             http: {routers: {x: {rule: "HostRegexp(`^(a|b).example$`)", middlewares: [geo]}}} ; a.test [compress] ok
@@ -155,5 +156,42 @@ class RoutePreviewTest {
                         "--traefik-file",
                         place + "/etc"))
                 .contains("a.test [allow] ok");
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @CsvSource(delimiter = ';', textBlock = """
+            service: y, middlewares: [lan] ; http://login:4181     ; b.test [allow] ok
+            service: y@file                ; https://tasks.s_login ; b.test [backend-tls] ok
+            service: s@swarm               ; http://unused         ; b.test [] ok
+            service: y, middlewares: [geo] ; http://login          ; [] middleware geo@file
+            service: y, entryPoints: https ; http://login          ; "https" may be private
+            service: y, parentRefs: [z]    ; http://login          ; gets no route: Panal does not understand its option
+            service: y                     ; http://login/sub      ; gets no route: a URL
+            service: y                     ; http://192.0.2.1      ; gets no route: a URL
+            """)
+    void aRouterOfAFileLeadsToAServiceOfTheSwarm(String options, String url, String expected) throws IOException {
+        Files.writeString(place.resolve("etc/rules/other.yml"), """
+                http:
+                  routers: {x: {rule: "Host(`b.test`)", %s}}
+                  services: {y: {loadBalancer: {servers: [{url: "%s"}]}}}
+                """.formatted(options, url));
+        assertThat(preview("api", "r.tls=true")).contains(expected, "a.test [] ok");
+    }
+
+    @Test
+    void aConstraintLabelIsPublicUnlessItSoundsPrivateOrOthersAreNamed() throws IOException {
+        assertThat(preview("api", "enable=true\n        - traefik.constraint-label=edge", "--traefik-file="))
+                .contains("a.test [] ok", "counts as public");
+        String internal = "enable=true\n        - traefik.constraint-label=traefik-internal";
+        assertThat(preview("api", internal, "--traefik-file=")).contains("may choose a private Traefik");
+        assertThat(preview("api", internal, "--traefik-file=", "--traefik-constraint-labels=traefik-internal"))
+                .contains("a.test [] ok")
+                .doesNotContain("counts as public");
+    }
+
+    @Test
+    void aServiceThatHadPlainHttpGetsAWarningAboutCertificates() throws IOException {
+        assertThat(preview("api", "r.entrypoints=plain")).contains("a.test [] ok", "needs a certificate");
+        assertThat(preview("api", "r.entrypoints=safe")).doesNotContain("certificate");
     }
 }

@@ -243,10 +243,16 @@ record ServiceRights(Deployer deployer, View view, String stack) {
 
     private Optional<String> routes(ServiceSpec spec) {
         RouteClaim claim = spec.routeClaim();
+        if (claim.hosts().contains(Route.DEFAULT_CERTIFICATE_HOST)) {
+            return Optional.of(deployer.onlyAdministrators("the host name " + Route.DEFAULT_CERTIFICATE_HOST));
+        }
+        if (claim.hosts().contains(Route.ANY_HOST)) {
+            return Optional.of(deployer.onlyAdministrators("a rule without Host in Traefik's labels"));
+        }
         return Stream.concat(
                         claim.routes().stream(), claim.routers().stream().flatMap(router -> router.routes().stream()))
                 .map(Route::host)
-                .filter(host -> !grants().hasName(host))
+                .filter(host -> !host.equals(Route.ANY_HOST) && !grants().hasName(host))
                 .findFirst()
                 .map(host -> deployer.grantable(
                         "the host name %s in %s"

@@ -78,7 +78,7 @@ final class Changed {
         VolumeClaims.mounting(cameOrWent, after).forEach(task -> collector.add(task, after));
 
         if (collector.everyRoute) {
-            after.servicesClaimingRoutes().forEach(service -> collector.routesOf(service, after));
+            Routes.claimants(after).forEach(service -> collector.routesOf(service, after));
         }
         return new Dispatcher.Concern(collector.nodes, collector.networks, collector.volumes, collector.everyNode);
     }
@@ -142,14 +142,17 @@ final class Changed {
                         Attachments.namedBy(service.spec(), view)
                                 .forEach(network -> in(network).services().add(service.id()));
                     }
-                    if (!service.spec().routeClaim().under(view.httpsSettings()).equals(RouteClaim.NONE)) {
+                    if (!service.spec().routeClaim().under(view.httpsSettings()).equals(RouteClaim.NONE)
+                            || Routes.isTargetOfFiles(service.spec(), view)) {
                         routesOf(service, view);
                     }
                     everyRoute |= Routes.isShared(service.spec(), view);
                     // A router of a higher priority may hide theirs.
                     RouteLink.COVERS
                             .namesOf(service.spec())
-                            .flatMap(key -> view.servicesClaiming(key.split("[/?]", 2)[0]).stream())
+                            .map(key -> key.split("[/?]", 2)[0])
+                            .distinct()
+                            .flatMap(host -> Routes.claimants(host, view))
                             .forEach(other -> inIngress(other, view));
                     for (Task task : view.tasksOf(service.id())) {
                         add(task, view);
@@ -161,6 +164,7 @@ final class Changed {
                 case Cluster _ -> {
                     everyNode = true;
                     everyRoute = true;
+                    Routes.targetsOfFiles(view).forEach(target -> inIngress(target, view));
                     Routes.authServicesOfFiles(view).forEach(auth -> inIngress(auth, view));
                 }
                 case Certificate _, Issuer _ -> everyNode = true;

@@ -82,6 +82,11 @@ public record HttpsSettings(Map<String, String> labels) {
         return settings().value(Label.HTTPS_TRAEFIK_ENTRYPOINTS);
     }
 
+    /// Returns the values of constraint labels that mean a public Traefik.
+    public List<String> traefikConstraintLabels() {
+        return settings().value(Label.HTTPS_TRAEFIK_CONSTRAINT_LABELS);
+    }
+
     public List<String> trustedProxies() {
         return settings().value(Label.HTTPS_TRUSTED_PROXIES);
     }

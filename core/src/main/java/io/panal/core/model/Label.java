@@ -295,6 +295,11 @@ public interface Label {
     Setting<List<String>> HTTPS_TRAEFIK_ENTRYPOINTS = label(
                     "https.traefik-entrypoints", TEXT.map(ValueType::split), SWARM)
             .orElse("web,websecure,http,https");
+    /// Lists the values of labels such as `traefik.constraint-label` that mean a public Traefik. `*` stands for
+    /// each value that does not sound private. It counts only without Traefik's static configuration.
+    Setting<List<String>> HTTPS_TRAEFIK_CONSTRAINT_LABELS = label(
+                    "https.traefik-constraint-labels", TEXT.map(ValueType::split), SWARM)
+            .orElse("traefik-public");
     /// The networks of the peers that may say who their client is.
     Setting<List<String>> HTTPS_TRUSTED_PROXIES =
             label("https.trusted-proxies", RouteLabels.NETWORKS, SWARM).orElse("");

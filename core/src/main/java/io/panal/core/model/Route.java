@@ -9,13 +9,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A host name and a path that every node answers by HTTPS, and the port of the service's tasks behind them.
 ///
 /// The constructor accepts only characters that mean nothing in a proxy's configuration, also from a leader's orders.
 ///
-/// @param host the host name in lower case; `*.example.com` stands for one more label
+/// @param host the host name in lower case; `*.example.com` stands for one more label; or [#ANY_HOST]
 /// @param path whole segments such as `/api/v1`; empty for all paths that no other route has. `/api*` also covers
 ///     `/apiary`, and `/api$` covers nothing below it
 /// @param allowsTunnels see [Label#HTTPS_TUNNELS]; not a rule, because nodes of 0.2.0 could not read a new one
@@ -25,8 +26,16 @@ public record Route(
         int port,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RouteRule> rules,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean allowsTunnels) {
+    /// The host of a route that gets the requests which match no route of their own host.
+    public static final String ANY_HOST = "*";
+    /// The name in the certificate for [#ANY_HOST], which clients get if their host has no certificate.
+    public static final String DEFAULT_CERTIFICATE_HOST = "default.panal.internal";
+    /// The first release that reads a route for which [#hasExtendedName] is true.
+    public static final String EXTENDED_RELEASE = "0.3.1";
+
+    private static final Pattern EXTENDED_CHARACTER = Pattern.compile("[+@:=]");
     private static final Pattern HOST_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
-    private static final Pattern PATH = Pattern.compile("(/(?!\\.{1,2}(/|$))[A-Za-z0-9._~-]++)*+(/?(?<=.)[*$])?");
+    private static final Pattern PATH = Pattern.compile("(/(?!\\.{1,2}(/|$))[A-Za-z0-9._~+@:=-]++)*+(/?(?<=.)[*$])?");
     private static final Pattern ENTRY = Pattern.compile("([^/:]*+)([^:]*+):([0-9]{1,5})");
     private static final int RULES_MAX = 64;
     /// HAProxy keeps 8 KB of a buffer free for them.
@@ -38,12 +47,10 @@ public record Route(
 
     /// @throws IllegalArgumentException with a message for the user
     public Route {
-        requireHost(host);
-        if (path.length() > PATH_CHARACTERS_MAX || !PATH.matcher(path).matches()) {
-            throw new IllegalArgumentException(
-                    "%s is no path: write segments of letters, digits and ._~- such as /api/v1"
-                            .formatted(quoted(path)));
+        if (!host.equals(ANY_HOST)) {
+            requireHost(host);
         }
+        requirePath(path);
         if (port < 1 || port > 65_535) {
             throw new IllegalArgumentException("%d is no port from 1 to 65535".formatted(port));
         }
@@ -55,6 +62,17 @@ public record Route(
             throw new IllegalArgumentException(
                     "a route's headers have at most %d characters together".formatted(HEADER_CHARACTERS_MAX));
         }
+    }
+
+    static void requirePath(String path) {
+        if (path.length() > PATH_CHARACTERS_MAX || !PATH.matcher(path).matches()) {
+            throw invalidPath(path);
+        }
+    }
+
+    private static IllegalArgumentException invalidPath(String path) {
+        return new IllegalArgumentException(
+                "%s is no path: write segments of letters, digits and ._~- such as /api/v1".formatted(quoted(path)));
     }
 
     /// Each route has its own rules in the leader and in every node's orders. Call this before making them.
@@ -105,6 +123,10 @@ public record Route(
     ///
     /// @throws IllegalArgumentException with a message for the user
     static Route written(String host, String path, int port) {
+        requireHost(host.toLowerCase(Locale.ROOT));
+        if (EXTENDED_CHARACTER.matcher(path).find()) {
+            throw invalidPath(path);
+        }
         return new Route(
                 host.toLowerCase(Locale.ROOT), path.endsWith("/") ? path.substring(0, path.length() - 1) : path, port);
     }
@@ -152,6 +174,47 @@ public record Route(
         return host + path;
     }
 
+    /// Returns whether the route's host is [#ANY_HOST].
+    public boolean matchesAnyHost() {
+        return host.equals(ANY_HOST);
+    }
+
+    /// Returns whether the host or the path is one that only Traefik's rules can give. Older nodes reject it.
+    public boolean hasExtendedName() {
+        return matchesAnyHost() || EXTENDED_CHARACTER.matcher(path).find();
+    }
+
+    /// Returns the name under which the route's certificate is stored.
+    public String certificateHost() {
+        return matchesAnyHost() ? DEFAULT_CERTIFICATE_HOST : host;
+    }
+
+    /// Returns the paths that the route's rules exclude.
+    public List<String> excludedPaths() {
+        return exclusions().flatMap(rule -> rule.paths().stream()).toList();
+    }
+
+    /// Returns whether this route's rules exclude all requests of another route.
+    public boolean excludes(Route other) {
+        return exclusions()
+                .anyMatch(rule -> rule.hosts().contains(other.host)
+                        || rule.paths().stream().anyMatch(excluded -> includes(excluded, other.path)));
+    }
+
+    private Stream<RouteRule.Exclude> exclusions() {
+        return rules.stream().filter(RouteRule.Exclude.class::isInstance).map(RouteRule.Exclude.class::cast);
+    }
+
+    /// Returns whether one path matches all that another does. Both are empty, or end with `*` or `$`.
+    public static boolean includes(String outer, String inner) {
+        return pathKey(inner).startsWith(pathKey(outer));
+    }
+
+    /// Returns what follows the host in the key of a path that is empty, or ends with `*` or `$`.
+    public static String pathKey(String path) {
+        return path.replace("*", "").replace('$', '?');
+    }
+
     /// The path without `*` or `$`.
     public String plainPath() {
         return path.endsWith("*") || path.endsWith("$") ? path.substring(0, path.length() - 1) : path;
@@ -180,6 +243,12 @@ public record Route(
                     case RouteRule.AddPrefix _ -> "add-prefix";
                     case RouteRule.Cors _ -> "cors";
                     case RouteRule.Compress _ -> "compress";
+                    case RouteRule.Exclude exclude ->
+                        Stream.concat(exclude.hosts().stream(), exclude.paths().stream())
+                                .collect(Collectors.joining(" ", "except ", ""));
+                    case RouteRule.ReplacePrefix _ -> "replace-prefix";
+                    case RouteRule.BackendTls _ -> "backend-tls";
+                    case RouteRule.PlainHttp _ -> "plain-http";
                 })
                 .distinct()
                 .toList();

@@ -51,6 +51,30 @@ public record RouteClaim(
                     needsGuard);
         }
 
+        /// Returns this router with other routes.
+        public Router withRoutes(List<Route> others) {
+            return new Router(others, vagueHosts, priority, entryPoints, middlewares, hasTls, tlsOptions, needsGuard);
+        }
+
+        /// Returns this router with routes that connect to the tasks by TLS.
+        public Router withBackendTls() {
+            return withRoutes(routes.stream()
+                    .map(route ->
+                            route.withRules(Stream.concat(route.rules().stream(), Stream.of(new RouteRule.BackendTls()))
+                                    .toList()))
+                    .toList());
+        }
+
+        /// Returns whether the routes of a rule cover exactly what the rule does.
+        public static boolean understands(String rule) {
+            return new TraefikRule(rule, 1).isUnderstood();
+        }
+
+        /// Returns whether the router can affect routes with which it shares no key.
+        public boolean reachesBeyondKeys() {
+            return !vagueHosts.isEmpty() || routes.stream().anyMatch(Route::hasExtendedName);
+        }
+
         /// Whether it may get requests for a host beside those of its routes.
         public boolean mayMatch(String host) {
             return vagueHosts.stream().anyMatch(words -> words.stream().allMatch(host::contains));
@@ -66,6 +90,28 @@ public record RouteClaim(
     /// A claim without warnings.
     public RouteClaim(List<Route> routes, boolean isOfTraefik, String problem, List<Router> routers) {
         this(routes, isOfTraefik, problem, routers, List.of());
+    }
+
+    /// Returns the claim of some routers, which is refused if one name leads to two ports.
+    public static RouteClaim ofRouters(List<Router> routers, List<String> warnings) {
+        try {
+            List<Route> routes = Route.distinct(routers.stream()
+                    .flatMap(router -> router.routes().stream())
+                    .map(route -> route.rules().isEmpty() ? route : route.withRules(List.of()))
+                    .toList());
+            return new RouteClaim(routes, true, "", routers, warnings);
+        } catch (IllegalArgumentException twice) {
+            return new RouteClaim(List.of(), true, String.valueOf(twice.getMessage()), routers);
+        }
+    }
+
+    /// Returns this claim together with the routers of Traefik's files that lead to the same service. Panal's
+    /// own label replaces those too.
+    public RouteClaim addRouters(List<Router> others) {
+        boolean takesRouters = equals(NONE) || (isOfTraefik && (problem.isEmpty() || routers.isEmpty()));
+        return takesRouters && !others.isEmpty()
+                ? ofRouters(Stream.concat(routers.stream(), others.stream()).toList(), warnings)
+                : this;
     }
 
     public RouteClaim refused(String reason) {

@@ -191,6 +191,42 @@ public sealed interface RouteRule {
     /// gzip, for types of text that are no streams.
     record Compress() implements RouteRule {}
 
+    /// Responds with 404 to the requests for some hosts and paths, and with 400 to other spellings of the paths.
+    ///
+    /// @param paths the paths as in [Route#path], each with `*` or `$` at its end
+    @Since("0.3.1")
+    record Exclude(List<String> hosts, List<String> paths) implements RouteRule {
+        public Exclude {
+            hosts = List.copyOf(hosts);
+            paths = List.copyOf(paths);
+            hosts.forEach(Route::requireHost);
+            paths.forEach(Route::requirePath);
+            requireText(hosts.toString() + paths);
+        }
+    }
+
+    /// Replaces the beginning of a path, and names the original path in `X-Replaced-Path`.
+    ///
+    /// @param repeated a text whose repetitions after the prefix are replaced too; may be empty
+    /// @param needsBoundary whether a slash or the end of the path must follow the prefix
+    @Since("0.3.1")
+    record ReplacePrefix(String prefix, String repeated, boolean needsBoundary, String replacement)
+            implements RouteRule {
+        public ReplacePrefix {
+            for (String path : List.of(prefix + repeated, replacement)) {
+                require(path.matches("(/[\\w./~+@:=-]{0,400})?"), path, "path");
+            }
+        }
+    }
+
+    /// Connects to the tasks by TLS, without verifying their certificates.
+    @Since("0.3.1")
+    record BackendTls() implements RouteRule {}
+
+    /// Serves requests on port 80 instead of redirecting them to HTTPS.
+    @Since("0.3.1")
+    record PlainHttp() implements RouteRule {}
+
     private static void requireHeader(String name) {
         require(
                 name.matches("(?i)(?!(content-length|transfer-encoding|te|expect)$)[\\w.-]{1,100}"),

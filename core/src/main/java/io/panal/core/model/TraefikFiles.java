@@ -1,6 +1,8 @@
 package io.panal.core.model;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.codec.Release;
+import io.panal.core.codec.Since;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +16,12 @@ import java.util.stream.Stream;
 ///
 /// @param middlewares those of the files as `NAME@file`, and those in the labels of Traefik's service. They call
 ///     auth services by their full names
-/// @param routers routers that Panal does not serve, and that may guard a part of a route
+/// @param routers the routers of the files. One without a target is not served, but may guard a part of a route
 /// @param tlsOptions the keys in each set of TLS options
 /// @param users the users in each `usersFile`, with commas, by its path
 /// @param entryPoints empty if the static configuration is not known
 /// @param constraints Traefik's expression for the services that it serves; empty for all
+/// @param targets the full name of the swarm's service to which a router leads, by the router's name
 public record TraefikFiles(
         Map<String, TraefikMiddleware> middlewares,
         Map<String, RouteClaim.Router> routers,
@@ -26,9 +29,10 @@ public record TraefikFiles(
         Map<String, String> users,
         Map<String, EntryPoint> entryPoints,
         String constraints,
-        boolean exposesByDefault) {
+        boolean exposesByDefault,
+        @Since("0.3.1") Map<String, String> targets) {
     public static final TraefikFiles NONE =
-            new TraefikFiles(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), "", false);
+            new TraefikFiles(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), "", false, Map.of());
 
     /// The first release that reads the secret.
     public static final String RELEASE = "0.3.0";
@@ -37,6 +41,12 @@ public record TraefikFiles(
 
     private static final Pattern CONSTRAINT =
             Pattern.compile("\\s*(!?)Label\\(\\s*[`\"]([^`\"]+)[`\"]\\s*,\\s*[`\"]([^`\"]*)[`\"]\\s*\\)\\s*");
+
+    /// Matches the customary names of constraint labels. Another label may be a guard with a typing error.
+    private static final Pattern CONSTRAINT_NAME = Pattern.compile("(?i)traefik\\.(constraint[\\w.-]*|tags?)");
+    /// Matches the values of constraint labels that suggest a Traefik for a private network.
+    private static final Pattern PRIVATE_VALUE =
+            Pattern.compile("(?i)priv|intern(?!et)|intra|vpn|admin|(?<![a-z])(lan|local|int|office|false)(?![a-z])");
 
     /// @param port the port at which all addresses of a node lead to it; 0 for none
     /// @param takesAll whether the routers that name no entry point are on it
@@ -69,8 +79,41 @@ public record TraefikFiles(
                 .map(RouteRule.ForwardAuth::port);
     }
 
+    /// Returns the routers that lead to a service.
+    public List<RouteClaim.Router> routersOf(String service) {
+        return targets.entrySet().stream()
+                .filter(target -> target.getValue().equals(service))
+                .flatMap(target -> Stream.ofNullable(routers.get(target.getKey())))
+                .toList();
+    }
+
+    /// Returns the oldest release that reads all of this configuration.
+    public String neededRelease() {
+        boolean hasExtendedName = routers.values().stream()
+                .flatMap(router -> router.routes().stream())
+                .anyMatch(Route::hasExtendedName);
+        return Release.neededBy(this).orElse(hasExtendedName ? Route.EXTENDED_RELEASE : RELEASE);
+    }
+
+    /// Returns a warning for a constraint label that counts as public although nobody has said so.
+    public Optional<String> constraintWarning(ServiceSpec spec, HttpsSettings settings) {
+        return unconfirmedConstraints(spec, settings)
+                .findFirst()
+                .map(label ->
+                        "the label %s counts as public: if it chose a private Traefik, name the public values with --traefik-constraint-labels"
+                                .formatted(Route.quoted(label.toString())));
+    }
+
+    private Stream<Map.Entry<String, String>> unconfirmedConstraints(ServiceSpec spec, HttpsSettings settings) {
+        return knowsEntryPoints()
+                ? Stream.empty()
+                : TraefikLabels.constraintLabels(spec.labels()).stream()
+                        .filter(label -> settings.traefikConstraintLabels().stream()
+                                .noneMatch(label.getValue().strip()::equalsIgnoreCase));
+    }
+
     /// Why Traefik may have passed over a service.
-    public Optional<String> exclusion(ServiceSpec spec) {
+    public Optional<String> exclusion(ServiceSpec spec, HttpsSettings settings) {
         Map<String, String> labels = spec.labels();
         if (!TraefikLabels.isEnabled(labels)
                 && (!exposesByDefault || labels.keySet().stream().anyMatch(TraefikLabels.ENABLE::equalsIgnoreCase))) {
@@ -78,7 +121,14 @@ public record TraefikFiles(
                     "the label traefik.enable=true is missing; traefik.enable=false says that this is meant");
         }
         if (!knowsEntryPoints()) {
-            return TraefikLabels.marker(labels);
+            return unconfirmedConstraints(spec, settings)
+                    .filter(label -> !settings.traefikConstraintLabels().contains("*")
+                            || !CONSTRAINT_NAME.matcher(label.getKey()).matches()
+                            || PRIVATE_VALUE.matcher(label.toString()).find())
+                    .findFirst()
+                    .map(label ->
+                            "the label %s may choose a private Traefik: if everybody may reach the service, name the label's value with --traefik-constraint-labels"
+                                    .formatted(Route.quoted(label.getKey())));
         }
         if (constraints.isEmpty()) {
             return Optional.empty();

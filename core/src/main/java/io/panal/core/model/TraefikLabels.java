@@ -4,6 +4,8 @@ import io.panal.core.setting.ValueType;
 import io.panal.core.text.Booleans;
 import io.panal.core.text.Printable;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reads the routers and ports in the labels of Traefik 2 and 3.
 ///
@@ -23,21 +26,19 @@ final class TraefikLabels {
     static final String MISPLACED =
             "Traefik's labels must be labels of the service, under deploy.labels, not of its containers";
 
-    /// `NAME=VALUE` in lower case. They choose networks and certificates, or repeat a default. Another constraint
-    /// than that of dockerswarm.rocks may choose a Traefik for a private network. Middlewares are read where they
-    /// are used.
+    /// `NAME=VALUE` in lower case. They choose networks and certificates, or repeat a default. Middlewares are
+    /// read where they are used.
     private static final Pattern HARMLESS = Pattern.compile("""
             (?xs) traefik \\. (
                 ( enable | (docker|swarm)\\.(network|lbswarm) ) = .*
-              | ( constraint-label | constraint | tags ) = traefik-public
               | http\\.middlewares\\. .*
               | http\\.routers\\.[^.]+\\.
                   ( rule | service | entrypoints | middlewares | rulesyntax | observability\\.\\w+
                   | tls | tls\\.(certresolver|options) | tls\\.domains\\[\\d+]\\.(main|sans) ) = .*
               | http\\.routers\\.[^.]+\\.priority = -?\\d{1,18}
               | http\\.services\\.[^.]+\\.loadbalancer\\.
-                  ( server\\.port = \\d{1,5} | server\\.scheme = http | passhostheader = (true|t|1)
-                  | responseforwarding\\.flushinterval = .* )
+                  ( server\\.port = \\d{1,5} | server\\.scheme = (https?|h2c) | passhostheader = (true|t|1)
+                  | responseforwarding\\.flushinterval = .* | serverstransport = .* )
             )""");
     /// Later versions pass over them.
     private static final Pattern OF_TRAEFIK_1 = Pattern.compile(
@@ -54,12 +55,15 @@ final class TraefikLabels {
     private static final Pattern ROUTER = Pattern.compile("(?i)traefik\\.http\\.routers\\.([^.]+)\\.(.+)");
     private static final Pattern PORT =
             Pattern.compile("traefik\\.http\\.services\\.([^.]+)\\.loadbalancer\\.server\\.port");
+    private static final Pattern SCHEME =
+            Pattern.compile("traefik\\.http\\.services\\.([^.]+)\\.loadbalancer\\.server\\.scheme");
     private static final List<String> PLAIN_ENTRY_POINTS = List.of("web", "http");
 
     private static final int ROUTERS_MAX = 100;
 
     private final Map<String, Map<String, String>> routers = new TreeMap<>();
     private final Map<String, Integer> ports = new TreeMap<>();
+    private final Map<String, String> schemes = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
     private final Set<String> warnings = new TreeSet<>();
     private boolean hasGuardOfTraefik1;
@@ -82,17 +86,15 @@ final class TraefikLabels {
         return isOff ? RouteClaim.NONE : new TraefikLabels().read(labels);
     }
 
-    /// The refusal for a label that may choose a Traefik for a private network.
-    static Optional<String> marker(Map<String, String> labels) {
+    /// Returns the labels that only Traefik's constraints read. They may choose a Traefik for a private network.
+    static List<Map.Entry<String, String>> constraintLabels(Map<String, String> labels) {
         return labels.entrySet().stream()
                 .filter(label -> {
                     String name = label.getKey().toLowerCase(Locale.ROOT);
                     return MARKER.matcher(name).matches()
-                            && !OF_TRAEFIK_1.matcher(name).matches()
-                            && !isHarmless(name, label.getValue().strip());
+                            && !OF_TRAEFIK_1.matcher(name).matches();
                 })
-                .findFirst()
-                .map(label -> notUnderstood(label.getKey(), label.getValue()));
+                .toList();
     }
 
     private static boolean isHarmless(String name, String value) {
@@ -123,32 +125,60 @@ final class TraefikLabels {
                 return new RouteClaim(List.of(), true, "its rules combine too many hosts and paths", List.of());
             }
         }
+        Map<String, TraefikMiddleware> middlewares = TraefikMiddleware.allOf(labels);
+        routers.values().removeIf(router -> redirectsAllHosts(router, middlewares));
         dropPlainRouters(hasDashboard);
-        if (routers.isEmpty() && TraefikMiddleware.allOf(labels).isEmpty()) {
+        if (routers.isEmpty() && middlewares.isEmpty()) {
             problems.add(
                     hasDashboard
                             ? "this is Traefik's own dashboard"
                             : "the label traefik.http.routers.NAME.rule is missing");
         }
-        List<RouteClaim.Router> read = routers.entrySet().stream()
+        List<RouteClaim.Router> read = assignExcludedPaths(routers.entrySet().stream()
                 .map(each -> router(each.getKey(), each.getValue()))
-                .toList();
+                .toList());
 
-        List<Route> routes = List.of();
-        try {
-            routes = Route.distinct(
-                    read.stream().flatMap(router -> router.routes().stream()).toList());
-        } catch (IllegalArgumentException twice) {
-            problems.add(String.valueOf(twice.getMessage()));
-        }
-        var claim = new RouteClaim(routes, true, "", read, List.copyOf(warnings));
+        RouteClaim claim = RouteClaim.ofRouters(read, List.copyOf(warnings));
         return problems.isEmpty() ? claim : claim.refused(problems.getFirst());
+    }
+
+    /// Gives a router only the paths that a router with the same route and a higher priority excludes.
+    private static List<RouteClaim.Router> assignExcludedPaths(List<RouteClaim.Router> routers) {
+        List<RouteClaim.Router> assigned = new ArrayList<>(routers);
+        Map<List<?>, List<String>> excluded = new LinkedHashMap<>();
+        for (RouteClaim.Router router : routers.stream()
+                .sorted(Comparator.comparingLong(RouteClaim.Router::priority).reversed())
+                .toList()) {
+            List<Route> routes = new ArrayList<>();
+            for (Route route : router.routes()) {
+                List<?> key = List.of(route.name(), router.entryPoints(), router.hasTls());
+                List<String> paths = excluded.put(key, route.excludedPaths());
+                if (paths == null || paths.isEmpty() || !route.excludedPaths().isEmpty()) {
+                    routes.add(route);
+                } else {
+                    paths.forEach(
+                            path -> routes.add(new Route(route.host(), path, route.port(), route.rules(), false)));
+                }
+            }
+            assigned.set(routers.indexOf(router), router.withRoutes(routes));
+        }
+        return assigned;
+    }
+
+    /// Returns whether a router is the common catch-all that sends HTTP to HTTPS, which Panal does itself.
+    private static boolean redirectsAllHosts(Map<String, String> router, Map<String, TraefikMiddleware> middlewares) {
+        return isPlain(router)
+                && TraefikMiddleware.names(router.getOrDefault("middlewares", "")).stream()
+                        .flatMap(name -> Stream.ofNullable(middlewares.get(name)))
+                        .anyMatch(TraefikMiddleware::redirectsToHttps)
+                && hosts(router).equals(List.of(Route.ANY_HOST));
     }
 
     private void add(String written, String value) {
         String name = written.toLowerCase(Locale.ROOT);
         Matcher router = ROUTER.matcher(written);
         Matcher port = PORT.matcher(name);
+        Matcher scheme = SCHEME.matcher(name);
         if (OF_TRAEFIK_1.matcher(name).matches()) {
             hasGuardOfTraefik1 |= name.contains("frontend.auth") || name.contains("frontend.whitelist");
         } else if (HEALTH_CHECK.matcher(name).matches()) {
@@ -162,6 +192,11 @@ final class TraefikLabels {
             problems.add(notUnderstood(written, value));
         } else if (port.matches()) {
             ports.put(port.group(1), Integer.valueOf(value));
+        } else if (scheme.matches()) {
+            schemes.put(scheme.group(1), value.toLowerCase(Locale.ROOT));
+        } else if (name.startsWith("traefik.") && name.endsWith(".loadbalancer.serverstransport")) {
+            warnings.add(
+                    "its serversTransport has no effect: Panal has its own timeouts, and shows tasks no certificate");
         } else if (router.matches()) {
             Map<String, String> options =
                     routers.computeIfAbsent(router.group(1).toLowerCase(Locale.ROOT), _ -> new TreeMap<>());
@@ -212,10 +247,17 @@ final class TraefikLabels {
             problems.add("router %s has no rule: check its name in all labels".formatted(Route.quoted(name)));
         } else if (!new TraefikRule(text, port).isUnderstood()) {
             problems.add(
-                    "Panal does not understand the rule %s: it needs Host(`NAME.DOMAIN`), and knows Path, PathPrefix, && and ||"
+                    "Panal does not understand the rule %s: it knows Host(`NAME.DOMAIN`), Path, PathPrefix, !, && and ||"
                             .formatted(Route.quoted(text)));
         }
-        return RouteClaim.Router.of(options, port, hasGuardOfTraefik1);
+        String service = options.getOrDefault(
+                "service", ports.keySet().stream().findFirst().orElse(""));
+        String scheme = schemes.getOrDefault(local(service.toLowerCase(Locale.ROOT)), "http");
+        if (scheme.equals("h2c")) {
+            warnings.add("scheme=h2c holds only for gRPC: other requests reach the tasks by HTTP/1.1");
+        }
+        var router = RouteClaim.Router.of(options, port, hasGuardOfTraefik1);
+        return scheme.equals("https") ? router.withBackendTls() : router;
     }
 
     private int port(Map<String, String> router) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,6 +30,7 @@ public record TraefikMiddleware(Map<String, String> options) {
                    | basicauth\\.(users|realm|removeheader|headerfield)
                    | forwardauth\\.( address | trustforwardheader | authresponseheaders | max(response)?bodysize
                                   | tls\\.insecureskipverify | addauthcookiestoresponse | preservelocationheader )
+                   | replacepathregex\\.(regex|replacement)
                    | addprefix\\.prefix | retry\\.(attempts|initialinterval) | circuitbreaker\\.\\w+
                    | errors\\.(status|service|query) | contenttype(\\.autodetect)?
                    | buffering\\.(mem(request|response)bodybytes|retryexpression)
@@ -56,11 +58,22 @@ public record TraefikMiddleware(Map<String, String> options) {
             "Feature-Policy");
     /// A scheme, a literal host or its beginning, and one group for the rest.
     private static final Pattern OF_HOST = Pattern.compile(
-            "\\^?http(s\\??)?://(\\((\\?:)?www\\\\?\\.\\)\\??)?([a-z0-9.-]|\\\\\\.){0,253}+/?\\(\\.[*+]\\)\\$?");
+            "\\^?(http(s\\??)?|\\(https\\?\\))://(\\((\\?:)?www\\\\?\\.\\)\\??)?([a-z0-9.-]|\\\\\\.){0,253}+/?\\(\\.[*+]\\)\\$?");
 
     /// An origin's domain, after any subdomains or at least one.
     private static final Pattern OF_DOMAIN = Pattern.compile(
             "\\^?https://((?<any>\\Q([a-z0-9-]+.)*\\E)|(?<some>\\.[*+]|\\(\\.[*+]\\))\\.)?(?<domain>[a-z0-9][a-z0-9.-]*+)\\$?");
+
+    /// Matches an expression for a literal beginning of a path, with one group for the rest. The beginning
+    /// may end with a repeated part, as in `^/((api/)+)(.*)`.
+    private static final Pattern OF_PREFIX =
+            Pattern.compile("""
+            (?x) \\^ (?<prefix> LITERAL )
+            ( \\(\\( (?<repeated> LITERAL ) \\) (\\+|\\{1,}) \\) )?
+            ( \\Q(.*)\\E | \\Q($|.*)\\E | (?<boundary> \\Q($|/.*)\\E | \\Q(/.*|$)\\E | \\Q(/.*)?$\\E ) ) \\$?
+            """.replace("LITERAL", "(?:[\\w/~@:=-]|\\\\[+./-]){0,200}+"));
+    /// Matches a literal replacement that ends with a group.
+    private static final Pattern BEFORE_GROUP = Pattern.compile("([^$]*+)\\$([13]|\\{[13]})");
 
     /// By their names in lower case; empty unless Traefik reads the service's labels.
     public static Map<String, TraefikMiddleware> allOf(Map<String, String> labels) {
@@ -126,6 +139,13 @@ public record TraefikMiddleware(Map<String, String> options) {
         return new TraefikMiddleware(next);
     }
 
+    /// Returns whether it sends the clients of plain HTTP to HTTPS.
+    public boolean redirectsToHttps() {
+        return options.containsKey("redirectscheme.scheme")
+                || Booleans.isTrue(text("headers.sslredirect"))
+                || text("redirectregex.replacement").startsWith("https:");
+    }
+
     /// Present if Panal passes over it.
     public Optional<String> warning() {
         return options.keySet().stream()
@@ -168,6 +188,7 @@ public record TraefikMiddleware(Map<String, String> options) {
             case "basicauth" -> passwords();
             case "forwardauth" -> List.of(auth(list("forwardauth.authresponseheaders")));
             case "addprefix" -> List.of(new RouteRule.AddPrefix(text("addprefix.prefix")));
+            case "replacepathregex" -> List.of(replacePrefix());
             case "errors" -> errorPages();
             case "stripprefix" -> List.of(new RouteRule.StripPrefix(ValueType.split(text("stripprefix.prefixes"))));
             case "redirectregex" -> redirect(host);
@@ -180,6 +201,24 @@ public record TraefikMiddleware(Map<String, String> options) {
 
     private RouteRule.ForwardAuth auth(List<String> headers) {
         return RouteRule.ForwardAuth.parse(text(ADDRESS).replaceFirst("^http://tasks\\.", "http://"), headers);
+    }
+
+    private RouteRule replacePrefix() {
+        Matcher regex = OF_PREFIX.matcher(text("replacepathregex.regex"));
+        Matcher replacement = BEFORE_GROUP.matcher(text("replacepathregex.replacement"));
+        if (!regex.matches()
+                || !replacement.matches()
+                || !replacement.group(2).contains(regex.group("repeated") == null ? "1" : "3")) {
+            throw new IllegalArgumentException(
+                    "Panal replaces only the beginning of a path, as in ^/old/(.*) by /new/$1");
+        }
+        String repeated =
+                Objects.requireNonNullElse(regex.group("repeated"), "").replace("\\", "");
+        return new RouteRule.ReplacePrefix(
+                regex.group("prefix").replace("\\", "") + repeated,
+                repeated,
+                regex.group("boundary") != null,
+                replacement.group(1));
     }
 
     /// A page in place of a success hides the application, and one for 401 alone lets users sign in.
@@ -213,6 +252,9 @@ public record TraefikMiddleware(Map<String, String> options) {
 
     /// Tries the expression on one address of the host. Its form makes sure that all others fare alike.
     private List<RouteRule> redirect(String host) {
+        if (host.equals(Route.ANY_HOST)) {
+            throw new IllegalArgumentException("Panal redirects only for a rule with Host");
+        }
         String regex = text("redirectregex.regex").replace("\\/", "/");
         String replacement = text("redirectregex.replacement").replaceAll("\\$\\{([0-9])}", "\\$$1");
         if (OF_HOST.matcher(regex).matches()) {
@@ -220,7 +262,8 @@ public record TraefikMiddleware(Map<String, String> options) {
             if (!match.matches()) {
                 return List.of();
             }
-            String target = replacement.replace("$" + match.groupCount(), match.group(match.groupCount()));
+            String withScheme = regex.contains("(https?)") ? replacement.replace("$1", "https") : replacement;
+            String target = withScheme.replace("$" + match.groupCount(), match.group(match.groupCount()));
             Matcher other = Pattern.compile("https://([a-z0-9.-]+)/PATH").matcher(target);
             if (other.matches()) {
                 return other.group(1).equals(host)

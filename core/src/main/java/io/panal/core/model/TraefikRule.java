@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 
 /// Reads the rule of a router of Traefik 2 or 3: matchers with `&&`, `||`, `!` and brackets.
 ///
-/// A matcher that Panal does not know counts as true, so the routes still say what the rule may cover.
+/// A matcher that Panal does not know counts as true, also after `!`, so the routes still say what the rule
+/// may cover.
 final class TraefikRule {
     private static final Pattern TOKEN = Pattern.compile("`[^`]*+`|\"[^\"\\\\]*+\"|\\w++|&&|\\|\\||\\S");
     private static final int EXPRESSION_CHARACTERS_MAX = 500;
@@ -21,9 +22,33 @@ final class TraefikRule {
     /// The matches that all rules of one service may create while they are read. Each `&&` multiplies them.
     static final int WORK_MAX = 1_000;
 
-    /// Empty parts match all.
-    private record Match(String host, String path) {
+    /// Matches the expressions of `HostRegexp` that accept all hosts, in the syntax of Traefik 3 and 2.
+    private static final Pattern ALL_HOSTS = Pattern.compile("\\^?\\.[*+]\\$?|\\{\\w+:\\.[*+]}");
+
+    /// One alternative of a rule. An empty host or path matches all.
+    private record Match(String host, String path, List<String> excludedHosts, List<String> excludedPaths) {
         static final List<Match> ALL = List.of(new Match("", ""));
+
+        Match(String host, String path) {
+            this(host, path, List.of(), List.of());
+        }
+
+        int work() {
+            return 1 + excludedHosts.size() + excludedPaths.size();
+        }
+
+        boolean isContradictory() {
+            return excludedHosts.contains(host)
+                    || excludedPaths.stream().anyMatch(excluded -> Route.includes(excluded, path));
+        }
+
+        List<RouteRule> exclusions() {
+            List<String> hosts = host.isEmpty() ? excludedHosts : List.of();
+            List<String> paths = excludedPaths.stream()
+                    .filter(excluded -> Route.includes(path, excluded))
+                    .toList();
+            return hosts.isEmpty() && paths.isEmpty() ? List.of() : List.of(new RouteRule.Exclude(hosts, paths));
+        }
     }
 
     private final Deque<String> tokens = new ArrayDeque<>();
@@ -40,30 +65,35 @@ final class TraefikRule {
     /// Returns how many matches the reading of a rule creates. It stops soon after [#WORK_MAX].
     static int measureWork(String text) {
         var rule = new TraefikRule(text);
-        var _ = rule.any(0);
+        var _ = rule.any(0, false);
         return rule.work;
     }
 
     TraefikRule(String text, int port) {
         this(text);
         Set<String> described = new TreeSet<>();
-        for (Match match : any(0)) {
-            if (match.host().startsWith("^") && described.contains(match.host())) {
+        for (Match match : text.isEmpty() ? List.<Match>of() : any(0, false)) {
+            if (match.isContradictory() || (match.host().startsWith("^") && described.contains(match.host()))) {
                 continue;
             }
             try {
-                routes.add(Route.written(match.host(), match.path(), port));
+                String host = match.host().isEmpty() ? Route.ANY_HOST : match.host();
+                routes.add(new Route(host, match.path(), port, match.exclusions(), false));
             } catch (IllegalArgumentException _) {
                 isUnderstood = false;
                 // No route has a name without a domain.
-                if (!text.isEmpty()
-                        && described.add(match.host())
-                        && !match.host().matches("(?!localhost$)[\\w-]+")) {
+                if (described.add(match.host()) && !match.host().matches("(?!localhost$)[\\w-]+")) {
                     vagueHosts.add(words(match.host()));
                 }
             }
         }
         isUnderstood &= tokens.isEmpty() && !routes.isEmpty();
+        if (!isUnderstood) {
+            routes.replaceAll(route -> route.withRules(List.of()));
+            if (work > WORK_MAX || routes.stream().anyMatch(Route::matchesAnyHost)) {
+                vagueHosts.add(List.of());
+            }
+        }
     }
 
     List<Route> routes() {
@@ -95,74 +125,146 @@ final class TraefikRule {
         return isUnderstood;
     }
 
-    private List<Match> any(int depth) {
-        List<Match> matches = new ArrayList<>(all(depth));
-        while (matches.size() < MATCHES_MAX && take("||")) {
-            matches.addAll(all(depth));
+    /// Reads operands with `||` between them. A negation passes down to the matchers, by De Morgan's laws.
+    private List<Match> any(int depth, boolean isNegated) {
+        List<Match> matches = all(depth, isNegated);
+        while (take("||")) {
+            List<Match> others = all(depth, isNegated);
+            matches = isNegated ? intersect(matches, others) : unite(matches, others);
         }
         return matches;
     }
 
-    private List<Match> all(int depth) {
-        List<Match> matches = term(depth);
+    private List<Match> all(int depth, boolean isNegated) {
+        List<Match> matches = term(depth, isNegated);
         while (take("&&")) {
-            List<Match> others = term(depth);
-            matches = (long) matches.size() * others.size() > MATCHES_MAX || work > WORK_MAX
-                    ? unknown()
-                    : matches.stream()
-                            .flatMap(one -> others.stream()
-                                    .map(other ->
-                                            new Match(only(one.host(), other.host()), only(one.path(), other.path()))))
-                            .toList();
-            work += matches.size();
+            List<Match> others = term(depth, isNegated);
+            matches = isNegated ? unite(matches, others) : intersect(matches, others);
         }
         return matches;
+    }
+
+    private List<Match> unite(List<Match> matches, List<Match> others) {
+        if (matches.size() >= MATCHES_MAX || work > WORK_MAX) {
+            isUnderstood = false;
+            return matches;
+        }
+        return concat(matches, others);
+    }
+
+    private List<Match> intersect(List<Match> matches, List<Match> others) {
+        if ((long) matches.size() * others.size() > MATCHES_MAX) {
+            return unknown();
+        }
+        List<Match> common = new ArrayList<>();
+        for (Match one : matches) {
+            for (Match other : others) {
+                if (work > WORK_MAX) {
+                    return unknown();
+                }
+                var both = new Match(
+                        only(one.host(), other.host()),
+                        narrowerPath(one.path(), other.path()),
+                        concat(one.excludedHosts(), other.excludedHosts()),
+                        concat(one.excludedPaths(), other.excludedPaths()));
+                work += both.work();
+                common.add(both);
+            }
+        }
+        return common;
+    }
+
+    private static <T> List<T> concat(List<T> first, List<T> second) {
+        return second.isEmpty()
+                ? first
+                : Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    private String narrowerPath(String one, String other) {
+        if (Route.includes(one, other)) {
+            return other;
+        }
+        isUnderstood &= Route.includes(other, one);
+        return one;
     }
 
     private String only(String one, String other) {
-        isUnderstood &= one.isEmpty() || other.isEmpty();
+        isUnderstood &= one.isEmpty() || other.isEmpty() || one.equals(other);
         return one.isEmpty() || (one.startsWith("^") && !other.isEmpty()) ? other : one;
     }
 
-    private List<Match> term(int depth) {
+    private List<Match> term(int depth, boolean isNegated) {
+        if (work > WORK_MAX) {
+            tokens.clear();
+        }
         if (depth > DEPTH_MAX || tokens.isEmpty()) {
             return unknown();
         }
         if (take("!")) {
-            var _ = term(depth + 1);
-            return unknown();
+            return term(depth + 1, !isNegated);
         }
-        List<Match> matches = take("(") ? any(depth + 1) : matcher(tokens.remove());
+        List<Match> matches = take("(") ? any(depth + 1, isNegated) : matcher(tokens.remove(), isNegated);
         isUnderstood &= take(")");
         return matches;
     }
 
-    private List<Match> matcher(String name) {
+    private List<Match> matcher(String name, boolean isNegated) {
         List<Match> matches = new ArrayList<>();
         for (boolean hasMore = take("(");
                 hasMore && !tokens.isEmpty() && matches.size() < MATCHES_MAX;
                 hasMore = take(",")) {
             String quoted = tokens.remove();
-            String value = quoted.matches("[`\"].+") ? quoted.substring(1, quoted.length() - 1) : "";
-            if (name.equalsIgnoreCase("hostregexp") || (name.equalsIgnoreCase("host") && value.contains("*"))) {
-                isUnderstood = false;
-                // With this character it is no host name.
-                matches.add(new Match("^" + value, ""));
-                continue;
-            }
-            matches.addAll(
-                    switch (value.isEmpty() || value.contains("*") ? "" : name.toLowerCase(Locale.ROOT)) {
-                        case "host" -> List.of(new Match(value, ""));
-                        case "path" -> List.of(new Match("", value + "$"));
-                        case "pathprefix" -> List.of(new Match("", value.equals("/") ? "" : value + "*"));
-                        default -> unknown();
-                    });
+            String argument = quoted.matches("[`\"].+") ? quoted.substring(1, quoted.length() - 1) : "";
+            matches.add(readArgument(name.toLowerCase(Locale.ROOT), argument));
         }
         work += matches.size();
-        return matches.isEmpty() ? unknown() : matches;
+        if (matches.isEmpty()) {
+            return unknown();
+        }
+        return isNegated ? negate(matches) : matches;
+    }
+
+    private Match readArgument(String matcher, String argument) {
+        if (matcher.equals("hostregexp") && ALL_HOSTS.matcher(argument).matches()) {
+            return new Match("", "");
+        }
+        if (matcher.equals("hostregexp") || (matcher.equals("host") && argument.contains("*"))) {
+            isUnderstood = false;
+            // With this character it is no host name.
+            return new Match("^" + argument, "");
+        }
+        boolean isLiteral =
+                !argument.isEmpty() && !argument.contains("*") && argument.length() <= EXPRESSION_CHARACTERS_MAX;
+        return switch (isLiteral ? matcher : "") {
+            case "host" -> new Match(argument.toLowerCase(Locale.ROOT), "");
+            case "path" -> new Match("", argument + "$");
+            case "pathprefix" -> new Match("", argument.equals("/") ? "" : argument + "*");
+            default -> unknown().getFirst();
+        };
+    }
+
+    /// Returns the match for the requests that match none of a matcher's arguments.
+    private List<Match> negate(List<Match> arguments) {
+        List<String> hosts = arguments.stream()
+                .map(Match::host)
+                .filter(host -> !host.isEmpty())
+                .toList();
+        List<String> paths = arguments.stream()
+                .map(Match::path)
+                .filter(path -> !path.isEmpty())
+                .toList();
+        try {
+            paths.forEach(Route::requirePath);
+        } catch (IllegalArgumentException _) {
+            return unknown();
+        }
+        return isUnderstood && hosts.size() + paths.size() == arguments.size()
+                ? List.of(new Match("", "", hosts, paths))
+                : unknown();
     }
 
     private List<Match> unknown() {
+        work++;
         isUnderstood = false;
         return Match.ALL;
     }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Completes a service's [RouteClaim] with what it names elsewhere: middlewares, an auth service, passwords.
@@ -26,13 +27,15 @@ import java.util.stream.Stream;
 /// @param reaches whether the labels of the first service may mean the second as their auth service
 /// @param unconfined as `services`, but all those that no deployer has written
 /// @param isConfined whether a deployer has written the service to resolve
+/// @param hasOlderNodes whether a node is older than [Route#EXTENDED_RELEASE]
 public record RouteResolver(
         HttpsSettings settings,
         TraefikFiles files,
         BiFunction<RouteLink, String, List<ServiceSpec>> services,
         BiPredicate<ServiceSpec, ServiceSpec> reaches,
         BiFunction<RouteLink, String, List<ServiceSpec>> unconfined,
-        boolean isConfined) {
+        boolean isConfined,
+        BooleanSupplier hasOlderNodes) {
     private static final String STACK = "com.docker.stack.namespace";
     /// No service can have such a name.
     private static final String UNKNOWN = "?";
@@ -51,11 +54,11 @@ public record RouteResolver(
         }
         BiFunction<RouteLink, String, List<ServiceSpec>> linked =
                 (link, name) -> index.getOrDefault(List.of(link, name), List.of());
-        return new RouteResolver(settings, files, linked, (_, _) -> true, linked, false);
+        return new RouteResolver(settings, files, linked, (_, _) -> true, linked, false, () -> false);
     }
 
     RouteResolver ofAdministrators() {
-        return new RouteResolver(settings, files, unconfined, reaches, unconfined, false);
+        return new RouteResolver(settings, files, unconfined, reaches, unconfined, false, hasOlderNodes);
     }
 
     /// Routes whose auth service is missing stay, and refuse everybody. So that scaling ends no route, those
@@ -63,7 +66,7 @@ public record RouteResolver(
     ///
     /// @param users the lines of the secret in [Label#HTTPS_USERS]
     public RouteClaim resolve(ServiceSpec spec, List<String> users) {
-        RouteClaim claim = new TraefikEntryPoints(settings, files).admitted(spec);
+        RouteClaim claim = new TraefikEntryPoints(settings, files).admitted(spec, isConfined);
         if (claim.routes().isEmpty()) {
             return claim;
         }

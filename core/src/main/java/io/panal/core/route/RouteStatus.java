@@ -56,7 +56,7 @@ public record RouteStatus(
     public static List<RouteStatus> all(View view) {
         NavigableMap<String, CertificateSource> hosts = Routes.hosts(view);
         List<RouteStatus> all = new ArrayList<>();
-        for (Service service : view.servicesClaimingRoutes()) {
+        for (Service service : Routes.claimants(view)) {
             RouteClaim claim = Routes.served(service.spec(), view);
             if (!claim.problem().isEmpty() && claim.routes().isEmpty()) {
                 all.add(new RouteStatus(
@@ -66,9 +66,9 @@ public record RouteStatus(
             for (Route route : claim.routes()) {
                 var job = new CertificatePlan.Job(
                         view.certificates()
-                                .find(new Id<>(route.host()))
-                                .orElseGet(() -> Certificate.requested(route.host())),
-                        Objects.requireNonNull(hosts.get(route.host())));
+                                .find(new Id<>(route.certificateHost()))
+                                .orElseGet(() -> Certificate.requested(route.certificateHost())),
+                        Objects.requireNonNull(hosts.get(route.certificateHost())));
                 RouteStatus status = of(route, service, ready, job);
                 boolean lacksStickiness =
                         status.problem().isEmpty() && claim.problem().equals(RouteClaim.NOT_STICKY);

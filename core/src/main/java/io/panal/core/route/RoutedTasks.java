@@ -61,6 +61,7 @@ public final class RoutedTasks {
                 .flatMap(spec -> Routes.of(spec, view).stream())
                 .filter(previous -> routes.stream()
                         .anyMatch(route -> route.name().equals(previous.name()) && route.port() != previous.port()))
+                .filter(previous -> !(previous.hasExtendedName() && view.hasNodeOlderThan(Route.EXTENDED_RELEASE)))
                 .map(previous -> previous.withRules(List.of()))
                 .toList();
     }

@@ -4,6 +4,7 @@ import io.panal.core.access.ServiceBindings;
 import io.panal.core.codec.Release;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
@@ -16,8 +17,11 @@ import io.panal.core.model.TraefikFiles;
 import io.panal.core.setting.Setting;
 import io.panal.core.store.View;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,10 +41,10 @@ public final class Routes {
     /// Empty if the labels ask for none, are not understood, or are Traefik's and the swarm does not read those.
     public static List<Route> of(ServiceSpec spec, View view) {
         RouteClaim claim = spec.routeClaim();
-        return claim.routes().isEmpty()
+        return claim.routes().isEmpty() && !isTargetOfFiles(spec, view)
                 ? List.of()
                 : new TraefikEntryPoints(view.httpsSettings(), filesInUse(view))
-                        .admitted(spec)
+                        .admitted(spec, isConfined(spec, view))
                         .routes();
     }
 
@@ -53,10 +57,67 @@ public final class Routes {
         if (traefikFiles(view.httpsSettings(), view).isEmpty()) {
             return claim.refused("the secret with Traefik's files is lost: run `panal route settings --traefik-file`");
         }
-        return Release.neededBy(claim.routes())
-                .filter(view::hasNodeOlderThan)
-                .map(needed -> claim.refused("its middlewares need Panal %s on all nodes".formatted(needed)))
+        boolean isExtended =
+                isTargetOfFiles(spec, view) || claim.routes().stream().anyMatch(Route::hasExtendedName);
+        Optional<String> release = isExtended ? Optional.of(Route.EXTENDED_RELEASE) : Release.neededBy(claim.routes());
+        return release.filter(view::hasNodeOlderThan)
+                .map("its routers or middlewares need Panal %s on all nodes"::formatted)
+                .or(() -> release.filter(Route.EXTENDED_RELEASE::equals).flatMap(_ -> findClash(spec, claim, view)))
+                .map(claim::refused)
                 .orElse(claim);
+    }
+
+    /// Finds a route that another service has too. An older release reserved no names for labels that it did not
+    /// understand, so it may have accepted both services.
+    private static Optional<String> findClash(ServiceSpec spec, RouteClaim claim, View view) {
+        Set<String> keys = claim.routes().stream()
+                .flatMap(route -> route.keys().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> visited = new TreeSet<>(List.of(spec.name()));
+        return claim.hosts().stream()
+                .flatMap(host -> claimants(host, view))
+                .map(Service::spec)
+                .filter(other -> visited.add(other.name()))
+                .flatMap(other -> of(other, view).stream()
+                        .filter(route -> route.keys().stream().anyMatch(keys::contains))
+                        .map(route ->
+                                "route %s is already in use by service '%s'".formatted(route.name(), other.name())))
+                .findFirst();
+    }
+
+    /// Returns the services that ask for routes in their labels, or get some from Traefik's files.
+    public static List<Service> claimants(View view) {
+        Map<Id<Service>, Service> services = new LinkedHashMap<>();
+        Stream.concat(view.servicesClaimingRoutes().stream(), targetsOfFiles(view))
+                .forEach(service -> services.put(service.id(), service));
+        return List.copyOf(services.values());
+    }
+
+    /// Returns the services that may have a route for a host. A service may appear twice.
+    public static Stream<Service> claimants(String host, View view) {
+        return Stream.concat(view.servicesClaiming(host).stream(), targetsOfFiles(view));
+    }
+
+    /// Returns whether any service asks for routes, or gets some from Traefik's files.
+    public static boolean hasClaimants(View view) {
+        return !view.servicesClaimingRoutes().isEmpty()
+                || targetsOfFiles(view).findAny().isPresent();
+    }
+
+    /// Returns the services to which the routers in Traefik's files lead.
+    public static Stream<Service> targetsOfFiles(View view) {
+        return filesInUse(view).targets().values().stream()
+                .distinct()
+                .flatMap(name -> view.serviceNamed(name).stream());
+    }
+
+    /// Returns whether a router in Traefik's files leads to a service.
+    public static boolean isTargetOfFiles(ServiceSpec spec, View view) {
+        return filesInUse(view).targets().containsValue(spec.name());
+    }
+
+    private static boolean isConfined(ServiceSpec spec, View view) {
+        return view.serviceNamed(spec.name()).filter(Service::isConfined).isPresent();
     }
 
     /// Empty if the settings name a secret that is missing, is a deployer's, or has something else.
@@ -78,8 +139,7 @@ public final class Routes {
 
     /// Middlewares and aliases reach neither into a deployer's stack nor out of it.
     private static RouteResolver resolver(ServiceSpec asker, View view) {
-        boolean isConfined =
-                view.serviceNamed(asker.name()).filter(Service::isConfined).isPresent();
+        boolean isConfined = isConfined(asker, view);
         Predicate<Service> isNear = other -> Objects.equals(
                         other.spec().labels().get(Deployment.STACK),
                         asker.labels().get(Deployment.STACK))
@@ -100,7 +160,8 @@ public final class Routes {
                         .filter(other -> !other.isConfined())
                         .map(Service::spec)
                         .toList(),
-                isConfined);
+                isConfined,
+                () -> view.hasNodeOlderThan(Route.EXTENDED_RELEASE));
     }
 
     /// The lines of the secret in [Label#HTTPS_USERS], without comments.
@@ -120,7 +181,7 @@ public final class Routes {
 
     /// The ports at which proxies ask a service about the requests of others, in their order.
     public static List<Integer> authPorts(ServiceSpec spec, View view) {
-        Stream<ServiceSpec> askers = view.servicesClaimingRoutes().isEmpty() ? Stream.empty() : askers(spec, view);
+        Stream<ServiceSpec> askers = hasClaimants(view) ? askers(spec, view) : Stream.empty();
         Stream<Integer> ofLabels = askers.flatMap(asker ->
                         RouteClaim.authServices(
                                         asker.labels(), view.httpsSettings().readsTraefikLabels())
@@ -172,9 +233,10 @@ public final class Routes {
     public static NavigableMap<String, CertificateSource> hosts(View view) {
         NavigableMap<String, CertificateSource> hosts = new TreeMap<>();
         HttpsSettings settings = view.httpsSettings();
-        for (Service service : view.servicesClaimingRoutes()) {
+        for (Service service : claimants(view)) {
             Optional<String> secret = secretOf(service.spec(), view);
-            for (String host : served(service.spec(), view).hosts()) {
+            for (Route route : served(service.spec(), view).routes()) {
+                String host = route.certificateHost();
                 if (secret.isPresent()) {
                     hosts.put(host, CertificateSource.ofSecret(secret.get(), view));
                 } else {
@@ -190,20 +252,27 @@ public final class Routes {
     ///
     /// @return their ports mean nothing
     public static List<Route> closed(View view) {
-        List<RouteClaim> claims = view.servicesClaimingRoutes().stream()
-                .map(service -> served(service.spec(), view))
-                .toList();
-        List<Route> open =
-                claims.stream().flatMap(claim -> claim.routes().stream()).toList();
+        List<Route> open = new ArrayList<>();
+        List<Route> claimed = new ArrayList<>();
+        for (Service service : claimants(view)) {
+            RouteClaim claim = served(service.spec(), view);
+            open.addAll(claim.routes());
+            claim.routers().stream()
+                    .flatMap(router -> router.routes().stream())
+                    .filter(route -> !(route.matchesAnyHost() && service.isConfined()))
+                    .forEach(claimed::add);
+        }
+        filesInUse(view).routers().values().forEach(router -> claimed.addAll(router.routes()));
         Set<String> names = open.stream().map(Route::name).collect(Collectors.toCollection(TreeSet::new));
         Set<String> hosts = open.stream().map(Route::host).collect(Collectors.toCollection(TreeSet::new));
-        return Stream.concat(
-                        claims.stream().flatMap(claim -> claim.routers().stream()),
-                        filesInUse(view).routers().values().stream())
-                .flatMap(router -> router.routes().stream())
+        return claimed.stream()
                 .filter(route -> !names.contains(route.name()))
                 .filter(route -> hosts.contains(route.host())
-                        || hosts.contains(route.host().replaceFirst("^[^.]+", "*")))
+                        || hosts.contains(route.host().replaceFirst("^[^.]+", "*"))
+                        || hosts.contains(Route.ANY_HOST))
+                .filter(route -> !(route.matchesAnyHost() && route.path().isEmpty()))
+                .filter(route -> !(route.hasExtendedName() && view.hasNodeOlderThan(Route.EXTENDED_RELEASE)))
+                .map(route -> route.withRules(List.of()))
                 .distinct()
                 .toList();
     }

@@ -25,29 +25,73 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
             "(min|max)version|(preferserver)?ciphersuites|curvepreferences|snistrict|alpnprotocols|disablesessiontickets");
 
     /// What counts of a service's claim in this swarm.
-    RouteClaim admitted(ServiceSpec spec) {
-        RouteClaim claim = spec.routeClaim().under(settings);
+    ///
+    /// @param isConfined whether a deployer has written the service
+    RouteClaim admitted(ServiceSpec spec, boolean isConfined) {
+        RouteClaim ofLabels = spec.routeClaim();
+        List<Router> ofFiles = files.routersOf(spec.name());
+        RouteClaim claim = ofLabels.addRouters(ofFiles).under(settings);
         if (!claim.isOfTraefik() || claim.routes().isEmpty()) {
             return claim;
         }
-        return files.exclusion(spec)
-                .or(() -> serving(claim).stream()
-                        .flatMap(router -> refusal(router).stream())
-                        .findFirst())
-                .map(claim::refused)
-                .orElse(claim);
+        if (isConfined && (!ofFiles.isEmpty() || claim.hosts().contains(Route.ANY_HOST))) {
+            return claim.refused(
+                    "a deployer has written the service, so each of its routers must be in its labels, and name a Host");
+        }
+        Optional<String> exclusion = ofLabels.routes().isEmpty() ? Optional.empty() : files.exclusion(spec, settings);
+        List<Router> serving = serving(claim);
+        Optional<String> reason = exclusion.or(() ->
+                serving.stream().flatMap(router -> refusal(router).stream()).findFirst());
+        if (reason.isPresent()) {
+            return claim.refused(reason.get());
+        }
+        return claim.routers().stream().anyMatch(this::isPrivate) ? omitPrivateRouters(claim, serving) : claim;
+    }
+
+    /// Returns a claim that reserves only the names of the serving routers, with a warning for the private ones.
+    private RouteClaim omitPrivateRouters(RouteClaim claim, List<Router> serving) {
+        List<String> warnings = new ArrayList<>(claim.warnings());
+        claim.routers().stream()
+                .filter(this::isPrivate)
+                .flatMap(router -> refusal(router).stream())
+                .forEach(reason -> warnings.add("one of its routers gets no route, because " + reason));
+        List<Route> routes = RouteClaim.ofRouters(serving, List.of()).routes();
+        return new RouteClaim(routes, true, "", claim.routers(), warnings);
+    }
+
+    /// Returns whether a router names only entry points that are not public.
+    boolean isPrivate(Router router) {
+        return !router.entryPoints().isEmpty() && router.entryPoints().stream().noneMatch(this::isPublic);
     }
 
     /// Panal redirects port 80 itself, so a router there does not count beside another one for its hosts.
+    /// A private router does not count beside a public one with TLS.
     List<Router> serving(RouteClaim claim) {
-        List<String> secured = claim.routers().stream()
+        boolean hasPublicTls = claim.routers().stream()
+                .anyMatch(router -> !router.entryPoints().isEmpty()
+                        && !isPrivate(router)
+                        && !isPlain(router)
+                        && !acceptsPlainHttp(router));
+        List<Router> routers = claim.routers().stream()
+                .filter(router -> !(hasPublicTls && isPrivate(router)))
+                .toList();
+        List<String> secured = routers.stream()
                 .filter(router -> !isPlain(router))
                 .flatMap(router -> router.routes().stream().map(Route::host))
                 .toList();
-        return claim.routers().stream()
+        return routers.stream()
                 .filter(router -> !isPlain(router)
                         || !router.routes().stream().map(Route::host).allMatch(secured::contains))
                 .toList();
+    }
+
+    /// Returns whether Traefik may have given a router requests by plain HTTP.
+    boolean acceptsPlainHttp(Router router) {
+        boolean isAtPort80 = files.knowsEntryPoints()
+                ? open(router).anyMatch(entry -> entry.port() != 443)
+                : router.entryPoints().isEmpty()
+                        || router.entryPoints().stream().anyMatch(List.of("web", "http")::contains);
+        return isAtPort80 && !router.hasTls();
     }
 
     /// Those of all its public entry points, because Panal has one for all.

@@ -1,5 +1,6 @@
 package io.panal.core.route;
 
+import io.panal.core.model.Label;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.RouteClaim.Router;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Gives the routers of one service their rules. Methods throw `IllegalArgumentException` with the reason for
@@ -27,17 +29,24 @@ import java.util.stream.Stream;
 final class TraefikRoutes {
     /// Also ends a chain that contains itself.
     private static final int MIDDLEWARES_MAX = 50;
+    /// Many stacks expect a middleware with one of these names from Traefik's own service, which Panal replaces.
+    private static final List<String> COMPRESSION_NAMES =
+            List.of("gzip", "compress", "compression", "gzip-compression");
 
     /// @param owner the service whose labels define it; empty if it is of [TraefikFiles]
     /// @param scope resolves what the middleware names
     private record Definition(
             String name, TraefikMiddleware middleware, Optional<ServiceSpec> owner, RouteResolver scope) {}
 
+    /// One route of a router.
+    private record RouterRoute(Router router, Route route) {}
+
     private final RouteResolver resolver;
     private final ServiceSpec spec;
     private final TraefikFiles files;
     private final TraefikEntryPoints entryPoints;
-    private final Map<String, List<Router>> covering = new TreeMap<>();
+    private final List<Router> hostlessRouters;
+    private final Map<String, List<RouterRoute>> covering = new TreeMap<>();
     private final Map<String, Definition> definitions = new TreeMap<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -46,13 +55,30 @@ final class TraefikRoutes {
         this.spec = spec;
         this.files = resolver.files();
         this.entryPoints = new TraefikEntryPoints(resolver.settings(), files);
+        Stream<Router> ofLabels = resolver.unconfined().apply(RouteLink.COVERS, RouteLink.ANY_HOST).stream()
+                .filter(service -> service.routeClaim().routers().stream().anyMatch(TraefikRoutes::isHostless))
+                .filter(service -> files.exclusion(service, resolver.settings()).isEmpty())
+                .flatMap(service -> service.routeClaim().routers().stream());
+        this.hostlessRouters = Stream.concat(ofLabels, files.routers().values().stream())
+                .filter(router -> isHostless(router) && !entryPoints.isPrivate(router))
+                .toList();
+    }
+
+    private static boolean isHostless(Router router) {
+        return router.vagueHosts().isEmpty() && router.routes().stream().anyMatch(Route::matchesAnyHost);
     }
 
     RouteClaim resolve(RouteClaim claim) {
         Map<String, Route> routes = new LinkedHashMap<>();
         warnings.addAll(claim.warnings());
+        files.constraintWarning(spec, resolver.settings()).ifPresent(warnings::add);
         long weight = 0;
-        for (Router router : entryPoints.serving(claim)) {
+        List<Router> serving = entryPoints.serving(claim);
+        Set<String> namesWithTls = new TreeSet<>();
+        serving.stream()
+                .filter(Router::hasTls)
+                .forEach(router -> router.routes().forEach(route -> namesWithTls.add(route.name())));
+        for (Router router : serving) {
             warnings.addAll(entryPoints.checkTls(router));
             List<Definition> middlewares = middlewares(entryPoints.middlewares(router), true);
             middlewares.addAll(middlewares(router.middlewares(), false));
@@ -61,16 +87,24 @@ final class TraefikRoutes {
             for (Definition used : middlewares) {
                 used.middleware().warning().ifPresent(text -> warnings.add(about(used, text)));
             }
+            boolean redirects =
+                    middlewares.stream().anyMatch(used -> used.middleware().redirectsToHttps());
+            boolean acceptsPlainHttp = entryPoints.acceptsPlainHttp(router);
             for (Route named : router.routes()) {
-                requireVisible(named, router);
-                requireNoGuardElsewhere(named, router);
-                Route route = named.withRules(middlewares.stream()
-                        .flatMap(middleware -> rules(middleware, named))
-                        .toList());
-                if (router.needsGuard() && !route.isGuarded()) {
-                    throw new IllegalArgumentException(
-                            "only labels of Traefik 1 protect the service: replace them by a middleware, or remove them");
+                boolean isRedundant = redirects
+                        && !router.hasTls()
+                        && namesWithTls.contains(named.name())
+                        && middlewares.stream()
+                                .flatMap(used -> rules(used, named))
+                                .noneMatch(RouteRule::isGuard);
+                if (isRedundant) {
+                    continue;
                 }
+                if (named.matchesAnyHost() && acceptsPlainHttp && redirects) {
+                    warnings.add("a router without a host and without tls=true that redirects to HTTPS gets no route");
+                    continue;
+                }
+                Route route = addRules(named, router, middlewares, acceptsPlainHttp && !redirects);
                 if (!routes.computeIfAbsent(route.name(), _ -> route).equals(route)) {
                     throw new IllegalArgumentException("two routers with different middlewares have " + route.name());
                 }
@@ -79,17 +113,94 @@ final class TraefikRoutes {
         return new RouteClaim(List.copyOf(routes.values()), true, "", claim.routers(), List.copyOf(warnings));
     }
 
+    /// Checks one route of a router against the other routers, and returns it with all its rules.
+    private Route addRules(Route named, Router router, List<Definition> middlewares, boolean hadPlainHttp) {
+        requireVisible(named, router);
+        requireNoGuardElsewhere(named, router);
+        List<RouteRule> rules = new ArrayList<>(named.rules());
+        excludeHostlessPaths(named, router).ifPresent(rules::addFirst);
+        middlewares.forEach(middleware -> rules(middleware, named).forEach(rules::add));
+        if (hadPlainHttp && named.matchesAnyHost()) {
+            rules.add(new RouteRule.PlainHttp());
+        }
+        Route route = named.withRules(rules);
+        if (router.needsGuard() && !route.isGuarded()) {
+            throw new IllegalArgumentException(
+                    "only labels of Traefik 1 protect the service: replace them by a middleware, or remove them");
+        }
+        warnOfTls(route, hadPlainHttp);
+        return route;
+    }
+
+    private void warnOfTls(Route route, boolean hadPlainHttp) {
+        if (route.rules().contains(new RouteRule.BackendTls())) {
+            warnings.add("Panal connects to the tasks by TLS, and does not verify their certificates");
+        }
+        if (route.matchesAnyHost()) {
+            warnings.add(
+                    hadPlainHttp
+                            ? "a rule without a host stays on plain HTTP, because no CA gives it a certificate: add Host(`NAME.DOMAIN`)"
+                            : "a rule without a host has a default certificate that clients do not trust: add Host(`NAME.DOMAIN`), or the label "
+                                    + Label.HTTPS_CERTIFICATE);
+        } else if (hadPlainHttp && spec.settings().find(Label.HTTPS_CERTIFICATE).isEmpty()) {
+            String remedy = switch (CertificateSource.of(route.host(), resolver.settings())) {
+                case CertificateSource.Local _ -> "clients must trust the swarm's CA";
+                case CertificateSource.None(String reason) -> reason;
+                case CertificateSource.Acme _, CertificateSource.Own _ -> "the CA must be able to validate the name";
+            };
+            warnings.add(
+                    "its router allows plain HTTP, but Panal redirects to HTTPS and needs a certificate: " + remedy);
+        }
+    }
+
+    /// Returns the rule that leaves paths to the routers without a host that come first in Traefik.
+    private Optional<RouteRule> excludeHostlessPaths(Route route, Router router) {
+        if (route.matchesAnyHost()) {
+            return Optional.empty();
+        }
+        List<String> paths = hostlessRouters.stream()
+                .filter(other -> mayPrecede(other, router))
+                .flatMap(other -> other.routes().stream())
+                .filter(other -> other.matchesAnyHost() && !other.excludes(route))
+                .map(Route::path)
+                .filter(path -> Route.includes(route.path(), path) && !path.equals(route.path()))
+                .distinct()
+                .toList();
+        return paths.isEmpty() || resolver.hasOlderNodes().getAsBoolean()
+                ? Optional.empty()
+                : Optional.of(new RouteRule.Exclude(List.of(), paths));
+    }
+
+    private boolean mayPrecede(Router other, Router router) {
+        return other.priority() >= router.priority() && entryPoints.competes(router, other);
+    }
+
+    /// Returns whether a router may take requests of a route that the proxy cannot keep from that route.
+    private boolean mayOverlap(Router other, Route route) {
+        boolean hidesRoute = !route.matchesAnyHost()
+                && other.routes().stream()
+                        .anyMatch(wider -> wider.matchesAnyHost()
+                                && Route.includes(wider.path(), route.path())
+                                && !wider.excludes(route));
+        boolean needsNewNodes = other.routes().stream()
+                .anyMatch(rival -> rival.matchesAnyHost()
+                        || (rival.hasExtendedName() && rival.host().equals(route.host())));
+        return other.mayMatch(route.host())
+                || hidesRoute
+                || (needsNewNodes && resolver.hasOlderNodes().getAsBoolean());
+    }
+
     /// In Panal the longest path wins, and in Traefik the highest priority. They must agree.
     private void requireVisible(Route route, Router router) {
         String key = route.keys().getFirst();
         // A rule that Panal does not understand may protect any part of what it covers.
-        if (before(router, key).anyMatch(other -> !router.middlewares().containsAll(other.middlewares()))) {
+        if (before(router, route, key).anyMatch(other -> !router.middlewares().containsAll(other.middlewares()))) {
             throw new IllegalArgumentException(
                     "another router with middlewares comes first for some requests to " + route.name());
         }
         for (int end = route.host().length() + 1; end < key.length(); end++) {
             String shorter = key.substring(0, end);
-            if (before(router, shorter).findAny().isPresent()) {
+            if (before(router, route, shorter).findAny().isPresent()) {
                 throw new IllegalArgumentException(
                         "in Traefik, the router of %s hides that of %s: give the longer path the higher priority, or remove it"
                                 .formatted(shorter, route.name()));
@@ -97,39 +208,47 @@ final class TraefikRoutes {
         }
     }
 
-    private Stream<Router> before(Router router, String key) {
+    private Stream<Router> before(Router router, Route route, String key) {
         return covering.computeIfAbsent(key, this::routersWith).stream()
+                .filter(other -> !other.route().excludes(route))
+                .map(RouterRoute::router)
                 .filter(other -> other.priority() > router.priority())
                 .filter(other -> !files.knowsEntryPoints() || entryPoints.competes(router, other));
     }
 
-    private List<Router> routersWith(String key) {
-        return resolver.services().apply(RouteLink.COVERS, key).stream()
+    /// A deployer's rule without a host has no effect on anybody.
+    private List<RouterRoute> routersWith(String key) {
+        RouteResolver scope = key.startsWith(Route.ANY_HOST) ? resolver.ofAdministrators() : resolver;
+        return scope.services().apply(RouteLink.COVERS, key).stream()
                 .flatMap(other -> other.routeClaim().routers().stream())
-                .filter(router ->
-                        router.routes().stream().anyMatch(route -> route.keys().contains(key)))
+                .flatMap(router -> router.routes().stream()
+                        .filter(route -> route.keys().contains(key))
+                        .map(route -> new RouterRoute(router, route)))
                 .toList();
     }
 
     /// Looks at the routers in files, and at those without a plain host. [Routes#closed] has their longer paths.
     private void requireNoGuardElsewhere(Route route, Router router) {
         Map<String, Router> others = new LinkedHashMap<>(files.routers());
-        if (files.knowsEntryPoints()) {
-            for (ServiceSpec service : resolver.unconfined().apply(RouteLink.COVERS, RouteLink.ANY_HOST)) {
-                List<Router> routers = service.routeClaim().routers();
-                for (int at = 0; at < routers.size(); at++) {
+        for (ServiceSpec service : resolver.unconfined().apply(RouteLink.COVERS, RouteLink.ANY_HOST)) {
+            List<Router> routers = service.routeClaim().routers();
+            for (int at = 0; at < routers.size(); at++) {
+                // The state may still have the service's previous spec.
+                boolean isOfThisSpec = service.labels().equals(spec.labels());
+                if (service.name().equals(spec.name()) ? isOfThisSpec : files.knowsEntryPoints()) {
                     others.put("%d of service %s".formatted(at + 1, service.name()), routers.get(at));
                 }
             }
         }
         others.forEach((name, other) -> {
-            if (other.priority() < router.priority() || !entryPoints.competes(router, other)) {
+            if (other.equals(router) || !mayPrecede(other, router)) {
                 return;
             }
             boolean covers = other.routes().stream()
+                    .filter(covered -> !covered.excludes(route))
                     .flatMap(covered -> covered.keys().stream())
                     .anyMatch(key -> route.keys().stream().anyMatch(mine -> mine.startsWith(key)));
-            boolean mayCover = covers || other.mayMatch(route.host());
+            boolean mayCover = covers || mayOverlap(other, route);
             if ((covers && other.priority() > router.priority()) || (mayCover && mayGuard(other, router, route))) {
                 throw new IllegalArgumentException(
                         "Traefik's router %s comes first for requests to %s, and may protect it"
@@ -141,7 +260,7 @@ final class TraefikRoutes {
     /// A router without middlewares may guard too: it leads its requests away from the application.
     private boolean mayGuard(Router other, Router router, Route route) {
         if (other.middlewares().isEmpty()) {
-            return other.mayMatch(route.host());
+            return mayOverlap(other, route);
         }
         try {
             List<String> added = other.middlewares().stream()
@@ -192,6 +311,10 @@ final class TraefikRoutes {
             TraefikMiddleware stored =
                     Objects.requireNonNull(files.middlewares().get(name));
             return new Definition(name, stored.withUsers(files.users()), Optional.empty(), scope);
+        }
+        if (owners.isEmpty() && !isImposed && !files.knowsEntryPoints() && COMPRESSION_NAMES.contains(name)) {
+            warnings.add("no service defines the middleware %s: Panal takes it for compression".formatted(name));
+            return new Definition(name, new TraefikMiddleware(Map.of("compress", "true")), Optional.empty(), scope);
         }
         if (owners.isEmpty()) {
             String advice = name.endsWith(TraefikFiles.PROVIDER)

@@ -170,6 +170,9 @@ class DeployerTest {
                 --max-tasks 11 | labels | 'io.panal.scale.max':'11','io.panal.scale.cpu':'1'
                 --names | labels | 'io.panal.https':'bank.test/login:80'
                 --names | labels | 'io.panal.https':'a.shop.test:80','io.panal.https.redirect-from':'bank.test'
+                without Host | labels | 'traefik.enable':'true','traefik.http.routers.a.rule':'PathPrefix(`/a`)','traefik.http.services.a.loadbalancer.server.port':'80'
+                without Host | labels | 'traefik.enable':'true','traefik.http.routers.a.rule':'!Host(`a.shop.test`)','traefik.http.services.a.loadbalancer.server.port':'80'
+                without Host | labels | 'traefik.enable':'true','traefik.http.routers.a.rule':'HostRegexp(`.+`)','traefik.http.services.a.loadbalancer.server.port':'80'
                 --names | labels | 'traefik.enable':'true','traefik.http.routers.a.rule':'Host(`bank.test`)','traefik.http.services.a.loadbalancer.server.port':'80'
                 io.panal.https.certificate | labels | 'io.panal.https':'a.shop.test:80','io.panal.https.certificate':'bank_a'
                 io.panal.depends-on | labels | 'io.panal.depends-on':'{\\'bank_db\\':{\\'condition\\':\\'service_started\\'}}'
@@ -484,7 +487,8 @@ class DeployerTest {
                 Map.of(),
                 Map.of("safe", new TraefikFiles.EntryPoint(443, true, false, List.of("shop-sso"), "")),
                 "",
-                false);
+                false,
+                Map.of("admin@file", "shop_login"));
         Cluster swarm = cluster.view.cluster().orElseThrow();
         Function<String, Command> naming = secret -> new Command.UpdateCluster(
                 swarm.meta().version().index(),
@@ -513,6 +517,8 @@ class DeployerTest {
                 .containsExactly(new RouteRule.ForwardAuth("login", 4181, "/", List.of()));
         assertThat(authPorts("login")).containsExactly(4181);
         assertThat(Routes.closed(cluster.view)).extracting(Route::name).containsExactly("a.shop.test/admin$");
+        assertThat(Routes.served(service("shop_login").spec(), cluster.view).problem())
+                .contains("a deployer has written");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.panal.core.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.control.Response;
@@ -12,8 +13,11 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Route;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TraefikFiles;
 import io.panal.core.route.CertificatePlan;
 import io.panal.core.route.RouteStatus;
 import io.panal.core.route.Routes;
@@ -29,6 +33,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Who has a route, what nodes learn of it, and when its certificate is due.
 class RoutesTest {
@@ -363,5 +368,54 @@ class RoutesTest {
         assertThat(cluster.update(web, FakeCluster.replicated("web", 3, "web:1", labels)))
                 .isInstanceOfSatisfying(
                         Response.Done.class, done -> assertThat(done.warnings()).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "PathPrefix(`/api`)",
+                "Host(`a.test`) && Path(`/++api++`)",
+                "Host(`a.test`) && PathPrefix(`/a`) && !Path(`/a/b`)"
+            })
+    void anOlderNodeGetsNoRouteThatItWouldRejectOrWiden(String rule) {
+        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
+        ServiceSpec blog = FakeCluster.replicated("blog", 1, "blog", TRAEFIK);
+        ServiceSpec api = FakeCluster.replicated("api", 1, "api", TRAEFIK.replace("Host(`a.test`)", rule));
+        cluster.create(blog);
+        cluster.create(api);
+        assertThat(served()).hasSize(2);
+        assertThat(RouteStatus.all(cluster.view))
+                .extracting(RouteStatus::problem)
+                .containsExactly("", "");
+
+        View mixed = cluster.view.after(new Batch(cluster.now, List.of(MixedReleasesTest.node("old", "0.3.0"))));
+
+        assertThat(Routes.served(api, mixed).problem()).contains("0.3.1 on all nodes");
+        assertThat(Routes.served(blog, mixed).routes()).containsExactly(new Route("a.test", "", 80));
+        assertThat(Routes.closed(mixed))
+                .noneMatch(route -> route.hasExtendedName() || !route.rules().isEmpty());
+    }
+
+    @Test
+    void aRouterOfAFileGivesAServiceWithoutLabelsARouteAndReservesItsName() {
+        var router = RouteClaim.Router.of(Map.of("rule", "Host(`a.test`)"), 80, false);
+        var files = new TraefikFiles(
+                Map.of(), Map.of("x@file", router), Map.of(), Map.of(), Map.of(), "", false, Map.of("x@file", "web"));
+        cluster.ask(new Command.CreateSecret(
+                new Id<>("files"),
+                Codec.JSON.bind(
+                        Codec.JSON.tree(Map.of("Name", "files", "Data", files.secretData())),
+                        Secret.SecretSpec.class)));
+        cluster.create(FakeCluster.replicated("web", 2, "web:1"));
+        assertThat(served()).isEmpty();
+
+        set(Map.of(Label.HTTPS_TRAEFIK_FILES.key(), "files"));
+        cluster.advance(Duration.ofSeconds(20));
+
+        assertThat(served()).containsExactly("a.test 2");
+        assertThat(plan(Duration.ZERO).obtain()).hasSize(1);
+        assertThat(cluster.tryCreate(routed("other", "a.test:80")).toString()).contains("in use by service 'web'");
+        set(Map.of());
+        assertThat(served()).isEmpty();
     }
 }

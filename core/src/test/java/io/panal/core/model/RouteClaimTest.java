@@ -53,6 +53,7 @@ class RouteClaimTest {
                 "-a.test:80",
                 "a.test.:80",
                 "shop:80",
+                "*:80",
                 "192.0.2.1:80",
                 "*.test:80",
                 "a.*.test:80",
@@ -141,9 +142,22 @@ class RouteClaimTest {
             Host(`a.test`) || Host(`b.test`) && PathPrefix(`/x`)   ; r.tls=true ; a.test:80 b.test/x*:80
             (Path(`/`) || PathPrefix("/x/")) && Host(`a.test`)     ; r.tls=true ; a.test/$:80 a.test/x/*:80
             Host(`a.test`) && ClientIP(`10.0.0.0/8`)               ; r.tls=true ; ''
-            Host(`a.test`) && !PathPrefix(`/x`)                    ; r.tls=true ; ''
+            Host(`a.test`) && !PathPrefix(`/x`)                    ; r.tls=true ; a.test:80
+            Host(`a.test`) && !PathPrefix(`/x`)                    ; s.rule=Host(`a.test`) ; a.test:80 a.test/x*:80
+            !(!Host(`a.test`,`b.test`) || Host(`b.test`))          ; r.tls=true ; a.test:80
+            Host(`a.test`) && !ClientIP(`10.0.0.0/8`)              ; r.tls=true ; ''
+            Host(`a.test`) && !Path(`/{id}`)                       ; r.tls=true ; ''
+            Host(`a.test`) && !PathPrefix(`/`)                     ; r.tls=true ; ''
+            Host(`a.test`) && PathPrefix(`/++api++`)               ; r.tls=true ; a.test/++api++*:80
+            PathPrefix(`/x`)                                       ; r.tls=true ; */x*:80
+            Host(`a.test`)                                         ; r.tls=true r.middlewares=gzip s.rule=Host(`a.test`) s.middlewares=up m.up.redirectscheme.scheme=https ; a.test:80
+            Host(``) && PathPrefix(`/x`)                           ; r.tls=true ; ''
+            Host(`a.test`)                                         ; constraint-label=edge ; ''
+            Host(`a.test`)                                         ; r.entrypoints=https s.rule=Host(`b.test`) s.entrypoints=vpn ; a.test:80
+            Host(`a.test`)                                         ; s.rule=HostRegexp(`{h:.+}`) s.entrypoints=web s.middlewares=up m.up.redirectscheme.scheme=https ; a.test:80
             Host(`a.test`))                                        ; r.tls=true ; ''
-            HostRegexp(`.+`)                                       ; r.tls=true ; ''
+            HostRegexp(`.+`)                                       ; r.tls=true ; *:80
+            HostRegexp(`a.+`)                                      ; r.tls=true ; ''
             Host(`a.test`)                                         ; r.middlewares=auth ; ''
             Host(`a.test`)                                         ; r.Middlewares=auth ; ''
             Host(`a.test`)                                         ; r.tls.options=mutual ; ''
@@ -179,6 +193,10 @@ class RouteClaimTest {
             m.a.errors.status=200-599 m.a.errors.service=pages                        ; may hide a page
             m.a.buffering.maxRequestBodyBytes=9                                       ; does not understand
             m.a.headers.allowedHosts=b.test                                           ; does not allow the host
+            m.a.chain.middlewares=gzip                                                ; [Compress[]]
+            m.a.chain.middlewares=gzip-auth                                           ; no service defines
+            m.a.replacePathRegex.regex=/a/(.*) m.a.replacePathRegex.replacement=/$1   ; only the beginning of a path
+            m.a.redirectRegex.regex=^(https?)://www\\.(.+) m.a.redirectRegex.replacement=${1}://${2} ; host=a.test, status=302
             m.a.chain.middlewares=a                                                   ; contains itself
             m.a.redirectRegex.regex=^https?://www\\.(.+) m.a.redirectRegex.replacement=https://${1} ; host=a.test, status=302
             m.a.redirectRegex.regex=^(.*)/admin m.a.redirectRegex.replacement=$1      ; only redirects from one host to another
@@ -190,5 +208,13 @@ class RouteClaimTest {
                                 ? claim.problem()
                                 : claim.routes().getFirst().rules().toString())
                 .contains(expected);
+    }
+
+    @Test
+    void negationsCountTowardsTheWorkBudget() {
+        String rule = "Host(`a.test`)" + "&&!(Path(`/a`)&&Path(`/b`))&&!Path(`/c`)".repeat(500);
+
+        assertThat(TraefikRule.measureWork(rule)).isBetween(TraefikRule.WORK_MAX, TraefikRule.WORK_MAX + 100);
+        assertThat(ofTraefik(rule, "r.tls=true").problem()).contains("too many");
     }
 }

@@ -607,7 +607,12 @@ class HttpsIT {
         awaitListed("\\(no route\\) +inner .*under deploy.labels");
         assertThat(curl("a", root, "http://admin.test/").must()).contains("No route");
         awaitResponse("blog.test", "/admin", "no task");
-        docker("service rm blog admin inner").must();
+
+        create("any", labels.replace("Host(`%s`)", "PathPrefix(`/anywhere`)")).must();
+        awaitResponse("blog.test", "/anywhere", "\"name\":\"any\"");
+        awaitResponse("default.panal.internal", "/anywhere", "\"name\":\"any\"");
+        assertThat(curl("a", root, "http://unknown.test/anywhere").must()).contains("\"name\":\"any\"");
+        docker("service rm blog admin inner any").must();
     }
 
     @Test

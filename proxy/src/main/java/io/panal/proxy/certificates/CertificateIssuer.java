@@ -78,7 +78,7 @@ public final class CertificateIssuer implements AutoCloseable {
     }
 
     private static boolean isConcerned(View view) {
-        return view.certificates().size() > 0 || !view.servicesClaimingRoutes().isEmpty();
+        return view.certificates().size() > 0 || Routes.hasClaimants(view);
     }
 
     private void run() {

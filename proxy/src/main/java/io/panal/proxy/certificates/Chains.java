@@ -2,6 +2,7 @@ package io.panal.proxy.certificates;
 
 import io.panal.consensus.identity.Credentials;
 import io.panal.core.model.Certificate;
+import io.panal.core.model.Route;
 import io.panal.core.route.CertificatePlan;
 import io.panal.core.text.Printable;
 import io.panal.kernel.crypto.Pem;
@@ -71,7 +72,9 @@ final class Chains {
         if (names.isEmpty()) {
             throw new IOException("the certificate has no subjectAltName, which clients require: it needs DNS:" + host);
         }
-        if (!names.contains(host) && !names.contains(host.replaceFirst("^[^.]+", "*"))) {
+        if (!host.equals(Route.DEFAULT_CERTIFICATE_HOST)
+                && !names.contains(host)
+                && !names.contains(host.replaceFirst("^[^.]+", "*"))) {
             throw new IOException("the certificate is for %s, not for %s"
                     .formatted(Printable.line(String.join(", ", names), 200), host));
         }

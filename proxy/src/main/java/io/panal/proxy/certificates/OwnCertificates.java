@@ -3,6 +3,7 @@ package io.panal.proxy.certificates;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Certificate;
+import io.panal.core.model.Route;
 import io.panal.core.model.Secret;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.route.CertificateSource;
@@ -35,7 +36,10 @@ public final class OwnCertificates {
         try {
             for (String host : secret.isEmpty()
                     ? List.<String>of()
-                    : spec.orElseThrow().routeClaim().hosts()) {
+                    : spec.orElseThrow().routeClaim().routes().stream()
+                            .map(Route::certificateHost)
+                            .distinct()
+                            .toList()) {
                 var _ = read(secret.get(), host);
             }
             return Optional.empty();

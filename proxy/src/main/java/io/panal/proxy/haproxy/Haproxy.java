@@ -128,6 +128,8 @@ final class Haproxy {
         if (previous.isPresent()
                 && previous.get().backends().size() == next.backends().size()
                 && previous.get().settings().equals(next.settings())
+                && previous.get().hasDefaultCertificate() == next.hasDefaultCertificate()
+                && previous.get().hasHostlessRoutes() == next.hasHostlessRoutes()
                 && isChanged(previous.get(), next, desired)) {
             retired.removeAll(present);
             retired.addAll(gone);

@@ -3,6 +3,7 @@ package io.panal.proxy.haproxy;
 import io.panal.core.Hashes;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Route;
 import io.panal.kernel.system.CgroupLimits;
 import io.panal.kernel.system.OpenFiles;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -24,7 +26,8 @@ import java.util.stream.Collectors;
 /// @param directory below the daemon's exec-root, which is in memory: the keys never reach this node's disk
 record HaproxyFiles(Path directory) {
     /// gRPC needs HTTP/2 to the task, and all else gets HTTP/1.1. So each target has two backends.
-    static final List<Protocol> PROTOCOLS = List.of(new Protocol("b", ""), new Protocol("grpc_b", " proto h2"));
+    static final List<Protocol> PROTOCOLS =
+            List.of(new Protocol("b", "", "http/1.1"), new Protocol("grpc_b", " proto h2", "h2"));
 
     /// Without these, HAProxy 2.6 keeps no idle connection to a server that was added while it runs.
     /// The short delay closes an idle connection before its task does, which a request could meet.
@@ -49,19 +52,16 @@ record HaproxyFiles(Path directory) {
     private static final int THREADS_MAX = 8;
     private static final int NOBODY = 65_534;
 
-    record Protocol(String prefix, String options) {
+    record Protocol(String prefix, String options, String alpn) {
         String backend(int number) {
             return prefix + number;
         }
 
         /// `NAME ADDRESS OPTIONS`, the same in the file and at the socket.
-        String server(String address) {
-            return serverName(address) + " " + address + options + SERVER_OPTIONS;
+        String server(Layout.Server server) {
+            String tls = server.usesTls() ? " ssl verify none alpn " + alpn : "";
+            return server.name() + " " + server.address() + options + tls + SERVER_OPTIONS;
         }
-    }
-
-    static String serverName(String address) {
-        return address.replace(':', '_');
     }
 
     Path configuration() {
@@ -171,12 +171,14 @@ record HaproxyFiles(Path directory) {
 
     /// Writes all but the certificates.
     void write(Layout desired) throws IOException {
-        var text = new StringBuilder(head(desired.settings()));
+        var text = new StringBuilder(head(desired.settings())
+                .replace("@HAS_ANY_HOST@", desired.hasHostlessRoutes() ? "1" : "0")
+                .replace("@STRICT_SNI@", desired.hasDefaultCertificate() ? "" : "strict-sni"));
         for (int number = 0; number < desired.backends().size(); number++) {
             for (Protocol protocol : PROTOCOLS) {
                 text.append("\nbackend ").append(protocol.backend(number)).append(" from tasks\n");
-                for (String address : desired.backends().get(number).servers()) {
-                    text.append("    server ").append(protocol.server(address)).append('\n');
+                for (Layout.Server server : desired.backends().get(number).serversAt(number)) {
+                    text.append("    server ").append(protocol.server(server)).append('\n');
                 }
             }
         }
@@ -193,7 +195,11 @@ record HaproxyFiles(Path directory) {
         Files.write(directory.resolve("trusted.list"), desired.settings().trustedProxies());
         Files.write(
                 certificateList(),
-                desired.certificates().keySet().stream().map(this::listed).toList());
+                desired.certificates().keySet().stream()
+                        // The first certificate is HAProxy's default.
+                        .sorted(Comparator.comparing(host -> !host.equals(Route.DEFAULT_CERTIFICATE_HOST)))
+                        .map(this::listed)
+                        .toList());
     }
 
     /// The line that serves a certificate for exactly one name, whatever other names it has.

@@ -171,7 +171,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         for (var protocol : HaproxyFiles.PROTOCOLS) {
             // A former task with this address may still be there, disabled.
             run(
-                    "add server %s/%s".formatted(protocol.backend(server.backend()), protocol.server(server.address())),
+                    "add server %s/%s".formatted(protocol.backend(server.backend()), protocol.server(server)),
                     "New server registered",
                     "Already exists");
             run("enable server " + name(protocol, server));
@@ -179,14 +179,14 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     }
 
     private static String name(HaproxyFiles.Protocol protocol, Layout.Server server) {
-        return protocol.backend(server.backend()) + "/" + HaproxyFiles.serverName(server.address());
+        return protocol.backend(server.backend()) + "/" + server.name();
     }
 
     /// Whether a server is answering a request, or has a WebSocket.
     boolean isBusy(Layout.Server server) throws IOException {
         for (var protocol : HaproxyFiles.PROTOCOLS) {
             String backend = protocol.backend(server.backend());
-            String prefix = backend + "," + HaproxyFiles.serverName(server.address()) + ",";
+            String prefix = backend + "," + server.name() + ",";
             if (ask("show stat %s 4 -1".formatted(backend))
                     .lines()
                     .anyMatch(line -> line.startsWith(prefix) && !line.split(",", -1)[REQUESTS_COLUMN].equals("0"))) {

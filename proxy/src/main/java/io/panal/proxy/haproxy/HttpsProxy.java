@@ -151,7 +151,8 @@ public final class HttpsProxy implements AutoCloseable {
 
     /// Whether requests wait for a task of a service, because its last one is being replaced.
     public boolean awaits(Id<Service> service, int port) {
-        return applied.awaited(Instant.now()).contains(Sites.target(service, port));
+        String target = Sites.target(service, port);
+        return applied.awaited(Instant.now()).stream().anyMatch(List.of(target, target + Sites.TLS_SUFFIX)::contains);
     }
 
     /// They get each order after the proxy, so that a node takes no address before it can serve there.

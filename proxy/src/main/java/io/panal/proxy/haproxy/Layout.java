@@ -1,6 +1,7 @@
 package io.panal.proxy.haproxy;
 
 import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Route;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -62,10 +63,21 @@ record Layout(
     /// @param target the target, as in [Sites]; empty for a spare one
     record Backend(String target, List<String> servers) {
         static final Backend SPARE = new Backend("", List.of());
+
+        List<Server> serversAt(int number) {
+            return servers.stream()
+                    .map(address -> new Server(number, address, target.endsWith(Sites.TLS_SUFFIX)))
+                    .toList();
+        }
     }
 
     /// A task's port in a backend.
-    record Server(int backend, String address) {
+    record Server(int backend, String address, boolean usesTls) {
+        /// Returns the name in HAProxy, which differs from that of a retired server with the other protocol.
+        String name() {
+            return address.replace(':', '_') + (usesTls ? "_tls" : "");
+        }
+
         InetSocketAddress socketAddress() {
             int colon = address.lastIndexOf(':');
             return new InetSocketAddress(
@@ -155,6 +167,16 @@ record Layout(
         return next;
     }
 
+    /// Returns whether clients get a certificate for any name. A change needs a reload.
+    boolean hasDefaultCertificate() {
+        return certificates.containsKey(Route.DEFAULT_CERTIFICATE_HOST) && hasHostlessRoutes();
+    }
+
+    /// Returns whether requests need a lookup without their host. A change needs a reload.
+    boolean hasHostlessRoutes() {
+        return map(ROUTES).keySet().stream().anyMatch(key -> key.startsWith(Route.ANY_HOST + "/"));
+    }
+
     boolean hasGuards() {
         return map(RULES).values().stream().anyMatch(RuleLines::isGuard);
     }
@@ -174,9 +196,7 @@ record Layout(
     Set<Server> servers() {
         Set<Server> servers = new LinkedHashSet<>();
         for (int number = 0; number < backends.size(); number++) {
-            for (String address : backends.get(number).servers()) {
-                servers.add(new Server(number, address));
-            }
+            servers.addAll(backends.get(number).serversAt(number));
         }
         return servers;
     }

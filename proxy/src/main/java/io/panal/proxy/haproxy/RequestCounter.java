@@ -118,7 +118,7 @@ public final class RequestCounter {
     private static int connections(Layout.Backend backend) throws IOException {
         try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             return sockets.connectionsTo(backend.servers().stream()
-                    .map(address -> new Layout.Server(0, address).socketAddress())
+                    .map(address -> new Layout.Server(0, address, false).socketAddress())
                     .toList());
         }
     }

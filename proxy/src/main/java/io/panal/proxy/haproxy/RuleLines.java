@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels) {
+record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, boolean allowsPlainHttp) {
     /// @param guarded the keys of other routes with guards, to which no other spelling of a path may lead
     /// @param services the ids of those in the ingress network, by name
     static RuleLines of(Route route, List<String> guarded, Map<String, Id<Service>> services) {
@@ -27,7 +27,8 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels) 
         return new RuleLines(
                 Stream.concat(outside, ofRoute).toList(),
                 route.rules().contains(new RouteRule.Compress()),
-                route.allowsTunnels());
+                route.allowsTunnels(),
+                route.rules().contains(new RouteRule.PlainHttp()));
     }
 
     private static String line(RouteRule rule, Map<String, Id<Service>> services) {
@@ -50,7 +51,14 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels) 
             case RouteRule.ResponseHeader(String name, String value) -> line("response_header", List.of(name, value));
             case RouteRule.AddPrefix(String prefix) -> line("add_prefix", List.of(prefix));
             case RouteRule.Cors cors -> line("cors", fields(cors));
-            case RouteRule.Compress _ -> "";
+            case RouteRule.Exclude(List<String> hosts, List<String> paths) ->
+                line(
+                        "exclude",
+                        Stream.concat(hosts.stream(), paths.stream().map(Route::pathKey))
+                                .toList());
+            case RouteRule.ReplacePrefix(String prefix, String repeated, boolean needsBoundary, String replacement) ->
+                line("replace_prefix", List.of(prefix, repeated, needsBoundary, replacement));
+            case RouteRule.Compress _, RouteRule.BackendTls _, RouteRule.PlainHttp _ -> "";
         };
     }
 
@@ -93,7 +101,8 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels) 
 
     /// What follows the backend in `routes.map`, so that a route and its guards change in one step.
     String suffix() {
-        String flags = (allowsTunnels ? ":tunnels" : "") + (compresses ? ":gzip" : "");
+        String flags =
+                (allowsPlainHttp ? ":plain" : "") + (allowsTunnels ? ":tunnels" : "") + (compresses ? ":gzip" : "");
         return lines.isEmpty() && flags.isEmpty() ? "" : ":" + id() + flags;
     }
 

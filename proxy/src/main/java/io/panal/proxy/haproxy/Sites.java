@@ -42,6 +42,9 @@ record Sites(
     /// A target that never has a task.
     private static final String CLOSED = "closed";
 
+    /// Ends a target whose tasks speak TLS.
+    static final String TLS_SUFFIX = ":tls";
+
     record Site(String target, RuleLines rules) {}
 
     private static Sites empty(HttpsSettings settings) {
@@ -74,14 +77,13 @@ record Sites(
             for (Route route : service.routes()) {
                 sites.add(service, route, RuleLines.of(route, guardedBeside(route, guarded), ids));
             }
-            service.authPorts().forEach(port -> sites.addTarget(service, port, _ -> port));
+            service.authPorts().forEach(port -> sites.addTarget(service, target(service.id(), port), _ -> port));
         }
         for (Route route : https.closed()) {
-            route.keys()
-                    .forEach(key ->
-                            sites.routes.putIfAbsent(key, new Site(CLOSED, new RuleLines(List.of(), false, false))));
-            sites.servers.put(CLOSED, List.of());
+            route.keys().forEach(sites::close);
         }
+        sites.addHostlessPaths(
+                services.stream().flatMap(service -> service.routes().stream()).toList());
         https.certificates().forEach(served -> sites.certificates.put(served.host(), served.pem()));
         Stream.concat(Stream.of(Certificate.Order.TEST_TOKEN), https.tokens().stream())
                 .forEach(token -> {
@@ -91,6 +93,39 @@ record Sites(
                     sites.challenges.put(token, token + "." + https.thumbprint());
                 });
         return sites;
+    }
+
+    /// Makes a key respond with 503, unless a route has it.
+    private void close(String key) {
+        routes.putIfAbsent(key, new Site(CLOSED, new RuleLines(List.of(), false, false, false)));
+        servers.put(CLOSED, List.of());
+    }
+
+    /// Gives the paths that a host's route excludes to the routes without a host that have them.
+    private void addHostlessPaths(List<Route> all) {
+        Map<String, Site> hostless = new TreeMap<>(routes);
+        hostless.keySet().removeIf(key -> !key.startsWith(Route.ANY_HOST + "/"));
+        Map<String, Site> added = new TreeMap<>();
+        for (Route route : all) {
+            List<String> excluded =
+                    route.excludedPaths().stream().map(Route::pathKey).toList();
+            hostless.forEach((key, site) -> {
+                String path = key.substring(Route.ANY_HOST.length());
+                if (excluded.stream().anyMatch(path::startsWith)
+                        && route.keys().contains(findLongestKey(route.host() + path))) {
+                    added.put(route.host() + path, site);
+                }
+            });
+        }
+        added.forEach(routes::putIfAbsent);
+    }
+
+    private String findLongestKey(String request) {
+        String key = request;
+        while (!key.isEmpty() && !routes.containsKey(key)) {
+            key = key.substring(0, key.length() - 1);
+        }
+        return key;
     }
 
     /// By their host, and by the wildcard that covers it.
@@ -139,8 +174,16 @@ record Sites(
     }
 
     private void add(NetworkOrders.Balanced service, Route route, RuleLines rules) {
-        addTarget(service, route.port(), task -> task.port(route));
-        route.keys().forEach(key -> routes.put(key, new Site(target(service.id(), route.port()), rules)));
+        boolean usesTls = route.rules().contains(new RouteRule.BackendTls());
+        String target = target(service.id(), route.port()) + (usesTls ? TLS_SUFFIX : "");
+        addTarget(service, target, task -> task.port(route));
+        for (String key : route.keys()) {
+            // An older leader may have accepted a second claim whose labels it did not understand.
+            if (routes.put(key, new Site(target, rules)) != null) {
+                routes.remove(key);
+                close(key);
+            }
+        }
         for (RouteRule rule : route.rules()) {
             if (rule instanceof RouteRule.Passwords guard) {
                 passwords.put(RuleLines.digest(guard.users()), guard.users());
@@ -148,8 +191,8 @@ record Sites(
         }
     }
 
-    private void addTarget(NetworkOrders.Balanced service, int port, ToIntFunction<NetworkOrders.Backend> portOfTask) {
-        String target = target(service.id(), port);
+    private void addTarget(
+            NetworkOrders.Balanced service, String target, ToIntFunction<NetworkOrders.Backend> portOfTask) {
         if (service.awaitsTask()) {
             awaited.put(target, service.maySleep());
         }

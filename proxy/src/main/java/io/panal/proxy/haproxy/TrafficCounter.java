@@ -127,6 +127,7 @@ public final class TrafficCounter {
         String path = line.text(7, 1) + "?";
         route(host, path)
                 .or(() -> route("*" + host.substring(Math.max(0, host.indexOf('.'))), path))
+                .or(() -> route(Route.ANY_HOST, path))
                 .ifPresent(route -> ofRoutes.merge(route, counts, RequestCounts::plus));
         if (task != null) {
             ofTasks.merge(task, counts, RequestCounts::plus);

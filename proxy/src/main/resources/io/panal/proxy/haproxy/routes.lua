@@ -47,6 +47,7 @@ end
 
 local function route_of(host, path)
     return routes:lookup(host .. path .. "?") or routes:lookup(host:gsub("^[^.]+", "*") .. path .. "?")
+        or routes:lookup("*" .. path .. "?")
 end
 
 local function refusal(status, text, name, value)
@@ -284,6 +285,19 @@ function kinds.strip(rule, request)
     end
 end
 
+function kinds.replace_prefix(rule, request)
+    local prefix, repeated, needs_boundary, replacement = table.unpack(rule)
+    if request.path:sub(1, #prefix) ~= prefix then return end
+    local length = #prefix
+    while repeated ~= "" and request.path:sub(length + 1, length + #repeated) == repeated do length = length + #repeated end
+    local rest = request.path:sub(length + 1)
+    if needs_boundary == "true" and rest:find("^[^/]") then return end
+    local splits_segment = prefix:sub(-1) ~= "/" and rest:find("^[^/]")
+    if splits_segment and (unescape(rest):find("^%.%.") or request.has_guarded_paths) then return AMBIGUOUS end
+    change(request, "x-replaced-path", { [0] = request.path })
+    request.path = "/" .. (replacement .. rest):gsub("^/+", "")
+end
+
 function kinds.add_prefix(rule, request)
     request.path = rule[1] .. request.path
 end
@@ -330,11 +344,23 @@ function kinds.outside(rule, request)
             segment = segment:match("^[^;#?\0]*"):match("^.*[^%s.]")
             if segment then segments[#segments + 1] = segment end
         end
-        request.plain_path = request.host .. "/" .. table.concat(segments, "/")
+        request.plain_path = "/" .. table.concat(segments, "/")
     end
+    local host = rule[1]:find("^%*/") and "*" or request.host:gsub("^[^.]+", rule[1]:find("^%*") and "*" or "%0")
     for _, ending in ipairs({ "?", "/?" }) do
-        local key = (request.plain_path .. ending):gsub("^[^.]+", rule[1]:find("^%*") and "*" or "%0")
+        local key = host .. request.plain_path .. ending
         if key:sub(1, #rule[1]) == rule[1] then return AMBIGUOUS end
+    end
+end
+
+-- The rule has the hosts, and the keys of the paths, that are not part of the route.
+function kinds.exclude(rule, request)
+    for _, excluded in ipairs(rule) do
+        if excluded == request.host or (request.path .. "?"):sub(1, #excluded) == excluded then
+            return refusal(404, "No route has this name.")
+        end
+        local ambiguous = excluded:find("^/") and kinds.outside({ "*" .. excluded:lower() }, request)
+        if ambiguous then return ambiguous end
     end
 end
 

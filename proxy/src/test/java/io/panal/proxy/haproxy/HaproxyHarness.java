@@ -8,7 +8,9 @@ import io.panal.core.codec.Codec;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
+import io.panal.core.model.Route;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TraefikFiles;
 import io.panal.core.route.RouteResolver;
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
@@ -46,6 +48,7 @@ abstract class HaproxyHarness {
     RequestCounter counter;
     Optional<NetworkOrders.Counted> counted = Optional.empty();
     Map<String, String> settings = Map.of();
+    TraefikFiles traefikFiles = TraefikFiles.NONE;
     List<String> nodes = List.of();
     /// The services whose last task is being replaced.
     Set<String> replaced = Set.of();
@@ -115,8 +118,8 @@ abstract class HaproxyHarness {
     }
 
     void serve(List<ServiceSpec> specs) throws Exception {
-        RouteResolver resolver =
-                RouteResolver.among(specs, new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")));
+        RouteResolver resolver = RouteResolver.among(
+                specs, new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")), traefikFiles);
         var task = new NetworkOrders.Backend("task", "127.0.0.1", List.of());
         List<NetworkOrders.Balanced> balanced = specs.stream()
                 .map(spec -> new NetworkOrders.Balanced(
@@ -138,7 +141,10 @@ abstract class HaproxyHarness {
                 balanced,
                 new NetworkOrders.Https(
                         "thumb",
-                        List.of(new NetworkOrders.Served("a.test", pem), new NetworkOrders.Served("www.a.test", pem)),
+                        List.of(
+                                new NetworkOrders.Served("a.test", pem),
+                                new NetworkOrders.Served("www.a.test", pem),
+                                new NetworkOrders.Served(Route.DEFAULT_CERTIFICATE_HOST, pem)),
                         List.of(),
                         List.of("own"),
                         new HttpsSettings(settings)),

@@ -135,7 +135,7 @@ final class RouteControl {
 
     private static Optional<String> portOfRoutes(ServiceSpec spec, Id<Service> self, View view) {
         return proxyPort(spec)
-                .flatMap(port -> others(view.servicesClaimingRoutes(), self)
+                .flatMap(port -> others(Routes.claimants(view), self)
                         .flatMap(RouteControl::specs)
                         .filter(other -> !Routes.of(other, view).isEmpty())
                         .findFirst()
@@ -159,7 +159,7 @@ final class RouteControl {
 
     private static Optional<String> tooMany(int routes, Id<Service> self, View view) {
         int all = routes
-                + others(view.servicesClaimingRoutes(), self)
+                + others(Routes.claimants(view), self)
                         .mapToInt(other -> Routes.of(other.spec(), view).size())
                         .sum();
         return all > ROUTES_MAX
@@ -168,15 +168,15 @@ final class RouteControl {
     }
 
     private static Optional<String> secondClaim(ServiceSpec spec, Id<Service> self, View view) {
-        RouteClaim claim = spec.routeClaim();
+        List<Route> routes = Routes.of(spec, view);
+        Set<String> hosts = routes.stream().map(Route::host).collect(Collectors.toCollection(TreeSet::new));
         Map<Id<Service>, Service> neighbours = new TreeMap<>();
-        claim.hosts()
-                .forEach(host ->
-                        others(view.servicesClaiming(host), self).forEach(other -> neighbours.put(other.id(), other)));
-        Set<String> keys = claim.routes().stream()
-                .flatMap(route -> route.keys().stream())
-                .collect(Collectors.toCollection(TreeSet::new));
-        Set<String> hosts = new TreeSet<>(claim.hosts());
+        hosts.stream()
+                .flatMap(host -> Routes.claimants(host, view))
+                .forEach(other -> neighbours.put(other.id(), other));
+        neighbours.remove(self);
+        Set<String> keys =
+                routes.stream().flatMap(route -> route.keys().stream()).collect(Collectors.toCollection(TreeSet::new));
         for (ServiceSpec other :
                 neighbours.values().stream().flatMap(RouteControl::specs).toList()) {
             boolean hasOtherSecret = Routes.secretOf(spec, view).isPresent()
@@ -227,13 +227,14 @@ final class RouteControl {
                 || !settings.readsTraefikLabels()
                 || (previous.readsTraefikLabels()
                         && previous.traefikSecret().equals(settings.traefikSecret())
+                        && previous.traefikConstraintLabels().equals(settings.traefikConstraintLabels())
                         && previous.settings()
                                 .find(Label.HTTPS_TRAEFIK_ENTRYPOINTS)
                                 .equals(settings.settings().find(Label.HTTPS_TRAEFIK_ENTRYPOINTS)))) {
             return wrong;
         }
         View then = turn.view().after(new Batch(turn.now(), List.of(new Change.Put(next))));
-        return then.servicesClaimingRoutes().stream()
+        return Routes.claimants(then).stream()
                 .filter(service -> !Routes.of(service.spec(), then).isEmpty())
                 .flatMap(service -> refusal(service.spec(), service.id(), then)
                         .map(reason -> "cannot read Traefik's labels of service '%s': %s"
@@ -244,7 +245,7 @@ final class RouteControl {
 
     /// The services whose certificate or passwords are in a secret.
     static Stream<Service> naming(Id<?> secret, View view) {
-        return view.servicesClaimingRoutes().stream()
+        return Routes.claimants(view).stream()
                 .filter(service -> specs(service)
                         .flatMap(spec -> Settings.SERVICE_SECRETS.stream()
                                 .flatMap(label -> Routes.secret(label, spec, view).stream()))

@@ -118,7 +118,7 @@ final class Mesh {
         view.guestsIn(network.id()).forEach(guest -> all.guests().add(guest.id()));
         view.servicesIn(network).forEach(service -> all.services().add(service.id()));
         if (network.spec().ingress()) {
-            view.servicesClaimingRoutes().forEach(service -> all.services().add(service.id()));
+            Routes.claimants(view).forEach(service -> all.services().add(service.id()));
         }
         var _ = update(all, view);
     }
