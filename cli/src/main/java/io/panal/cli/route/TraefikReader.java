@@ -98,17 +98,24 @@ final class TraefikReader {
         routerOptions.forEach(this::addRouter);
         traefik.ifPresent(service -> addLabels(ServiceSource.spec(service.spec())));
         warnOfOptions();
-        String provider = hasOption("providers\\.swarm.*") ? "providers.swarm." : "providers.docker.";
         return new TraefikFiles(
                 middlewares,
                 routers,
                 tlsOptions,
                 users(),
                 entryPoints(),
-                option(provider + "constraints"),
-                hasOption("providers\\.(swarm|docker\\.swarmmode).*")
-                        && Booleans.isTrue(options.getOrDefault(provider + "exposedbydefault", "true")),
+                option(providerPrefix() + "constraints"),
+                exposesByDefault(),
                 targets);
+    }
+
+    private String providerPrefix() {
+        return hasOption("providers\\.swarm.*") ? "providers.swarm." : "providers.docker.";
+    }
+
+    private boolean exposesByDefault() {
+        return hasOption("providers\\.(swarm|docker\\.swarmmode).*")
+                && Booleans.isTrue(options.getOrDefault(providerPrefix() + "exposedbydefault", "true"));
     }
 
     /// @return the dynamic files among them, which take the place of all that Traefik names
@@ -240,7 +247,7 @@ final class TraefikReader {
 
     /// Takes what would be lost with Traefik's service, and finds auth services as it would in its networks.
     private void addLabels(ServiceSpec spec) {
-        TraefikMiddleware.allOf(spec.labels()).forEach(middlewares::putIfAbsent);
+        TraefikMiddleware.allOf(spec.labels(), exposesByDefault()).forEach(middlewares::putIfAbsent);
         spec.routeClaim().routers().stream()
                 .filter(RouteClaim.Router::reachesBeyondKeys)
                 .forEach(router -> routers.put("%d of service %s".formatted(routers.size() + 1, spec.name()), router));

@@ -65,6 +65,7 @@ class RoutePreviewTest {
                     ports: ['80:80', '443:8443', '9443:443']
                     volumes: ['./etc:/etc/traefik']
                     secrets: [users]
+                    deploy: {labels: [traefik.http.middlewares.small.compress=true]}
                   login:
                     image: login
                   web:
@@ -90,6 +91,7 @@ class RoutePreviewTest {
 
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource(delimiter = ';', textBlock = """
+            api                                           ; r.middlewares=small       ; a.test [compress] ok
             api                                           ; r.middlewares=Staff@file  ; a.test [allow, users, compress] ok
             api                                           ; r.middlewares=sso@file    ; a.test [auth] ok
             api                                           ; r.tls=true                ; trusted proxies, add the subnets that

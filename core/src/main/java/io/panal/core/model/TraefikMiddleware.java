@@ -77,8 +77,15 @@ public record TraefikMiddleware(Map<String, String> options) {
 
     /// By their names in lower case; empty unless Traefik reads the service's labels.
     public static Map<String, TraefikMiddleware> allOf(Map<String, String> labels) {
+        return allOf(labels, false);
+    }
+
+    /// Returns the middlewares in a service's labels, by their names in lower case.
+    ///
+    /// @param exposesByDefault whether Traefik also reads services without the label `traefik.enable`
+    public static Map<String, TraefikMiddleware> allOf(Map<String, String> labels, boolean exposesByDefault) {
         Map<String, TraefikMiddleware> all = new TreeMap<>();
-        if (TraefikLabels.isEnabled(labels)) {
+        if (TraefikLabels.isEnabled(labels) || (exposesByDefault && !labels.containsKey(TraefikLabels.ENABLE))) {
             labels.forEach((name, value) -> {
                 Matcher parts = LABEL.matcher(name.toLowerCase(Locale.ROOT));
                 if (parts.matches()) {
