@@ -70,6 +70,7 @@ nav:
           - guides/disaster-recovery.md
       - Migration:
           - guides/migrate-from-docker.md
+          - guides/migrate-from-compose.md
           - guides/migrate-from-traefik.md
       - Teaching:
           - guides/teach-a-class.md

@@ -8,6 +8,9 @@ import io.panal.client.engine.DaemonAddress;
 import io.panal.client.migration.MoveRequest;
 import io.panal.client.migration.MoveToDocker;
 import io.panal.client.migration.MoveToPanal;
+import io.panal.client.migration.ProjectImport;
+import io.panal.client.migration.ProjectMove;
+import io.panal.client.migration.ProjectReturn;
 import io.panal.client.migration.SwarmImport;
 import io.panal.client.migration.Swarms;
 import io.panal.client.session.CommandFailure;
@@ -37,11 +40,20 @@ public final class MigrationCommands {
                 CommandUsage.of(
                         "panal import",
                         "[OPTIONS]",
-                        "Copy networks, secrets and images from Docker's swarm",
+                        "Copy what Docker's stacks or compose projects need",
                         "--dry-run   Only print the plan\n" + FROM,
                         CommandUsage.Arity.NONE),
                 (arguments, session) ->
-                        run(arguments, session, swarms -> SwarmImport.run(swarms, arguments.isOn("dry-run"))));
+                        run(arguments, session, swarms -> importAll(swarms, arguments.isOn("dry-run"))));
+    }
+
+    private static void importAll(Swarms swarms, boolean isDry) throws CommandFailure, IOException {
+        if (swarms.hasDockerSwarm()) {
+            swarms.requirePanalSwarm();
+            SwarmImport.run(swarms, isDry);
+        } else {
+            ProjectImport.run(swarms, isDry);
+        }
     }
 
     static Subcommand moving() {
@@ -49,10 +61,10 @@ public final class MigrationCommands {
                 CommandUsage.of(
                         "panal stack move",
                         "[OPTIONS] STACK [STACK...]",
-                        "Move stacks with their volumes from Docker's swarm, or back",
+                        "Move stacks or compose projects from Docker, or back",
                         """
                         --back   Move them back to Docker, with the data written meanwhile
-                        --force   Part stacks that share a network, or leave sites without a proxy; with --back, also drop changes to their services
+                        --force   Cut off neighbours that stay behind, or leave sites without a proxy; with --back, also drop changes to their services
                         %s--stop-only   Only stop them in Docker and free their ports, to move by hand
                         --timeout duration   Give up waiting after this time (default 10m)
                         --without list   Stop this service in Docker, but do not start it in Panal
@@ -71,6 +83,11 @@ public final class MigrationCommands {
                 arguments.isOn("force"),
                 StackDeploy.timeout(arguments));
         return run(arguments, session, swarms -> {
+            if (ProjectMove.namesProjects(swarms, request)) {
+                moveProjects(arguments, swarms, request);
+                return;
+            }
+            swarms.requirePanalSwarm();
             if (arguments.isOn("back")) {
                 new MoveToDocker(swarms, request).run();
             } else if (arguments.isOn("stop-only")) {
@@ -81,9 +98,23 @@ public final class MigrationCommands {
         });
     }
 
+    private static void moveProjects(Arguments arguments, Swarms swarms, MoveRequest request)
+            throws CommandFailure, IOException {
+        if (arguments.isOn("stop-only") || arguments.has("without")) {
+            throw CommandFailure.because(
+                    "--stop-only and --without are for stacks: use `docker compose stop`; a stopped container does not start in Panal");
+        }
+        if (arguments.isOn("back")) {
+            new ProjectReturn(swarms, request).run();
+        } else {
+            new ProjectMove(swarms, request).run();
+        }
+    }
+
     private static int run(Arguments arguments, Session session, Work work) throws CommandFailure, IOException {
         if (!Files.isWritable(LOCK.resolveSibling("."))) {
-            throw CommandFailure.because("run this as root, on a server that is a manager in both swarms");
+            throw CommandFailure.because(
+                    "run this as root, on a manager of both swarms or on the compose project's server");
         }
         DaemonAddress docker = DaemonAddress.parse(arguments.text("from", DOCKER), Optional.empty());
         try (Swarms swarms = Swarms.open(session, docker, session.configuration());

@@ -144,7 +144,7 @@ public final class EngineClient implements AutoCloseable {
     /// @param length the length of the body in bytes; negative if unknown
     public InputStream stream(RequestPath path, String headers, InputStream body, long length) throws IOException {
         EngineTransport dialed = dial.get();
-        return bodyOf(dialed, dialed.send("POST", "/v" + version() + path, headers, body, length));
+        return bodyOf(dialed, dialed.send(path.operation().method(), "/v" + version() + path, headers, body, length));
     }
 
     private static InputStream bodyOf(EngineTransport dialed, Response response) throws IOException {

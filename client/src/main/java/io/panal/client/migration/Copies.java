@@ -164,7 +164,7 @@ final class Copies {
         return traits;
     }
 
-    private static List<Subnet> subnets(JsonObject network) {
+    static List<Subnet> subnets(JsonObject network) {
         return network.trees("IPAM.Config").stream()
                 .flatMap(range -> Subnet.parse(range.text("Subnet")).stream())
                 .toList();

@@ -3,8 +3,10 @@ package io.panal.client.migration;
 import io.panal.client.session.CommandFailure;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What a plan tells its reader.
 ///
@@ -21,6 +23,24 @@ record Findings(Set<String> obstacles, Set<String> notes) {
 
     void note(String subject, String text) {
         notes.add(subject + ": " + text);
+    }
+
+    /// Adds what a move would lose: as obstacles, or only as notes if the move is forced.
+    void addLosses(Findings losses, boolean isForced) {
+        notes.addAll(losses.notes());
+        if (isForced) {
+            notes.addAll(losses.obstacles());
+        } else {
+            losses.obstacles().forEach(loss -> obstacles.add(loss + ", or add --force"));
+        }
+    }
+
+    /// Returns the lines that a plan prints below the move that has these losses.
+    List<String> describeAsLosses() {
+        return Stream.concat(
+                        obstacles.stream().map("    needs --force for "::concat),
+                        notes.stream().map("    affects "::concat))
+                .toList();
     }
 
     void requireNoObstacle() throws CommandFailure {

@@ -125,6 +125,25 @@ record ImageCopies(Swarms swarms) {
         String id = inDocker(image)
                 .orElseThrow(() -> new IOException("Docker no longer has it"))
                 .text("Id");
+        copyAs(id, image);
+    }
+
+    /// Chooses Panal's name for an image of Docker: the reference, if that means no other image in either engine.
+    String chooseName(String reference, JsonObject image) throws IOException {
+        boolean isTag = !ImageNames.hasDigest(reference) && !reference.matches("(sha256:)?[0-9a-f]{12,}");
+        boolean isCurrent = find(swarms.docker(), reference)
+                .filter(tagged -> tagged.text("Id").equals(image.text("Id")))
+                .isPresent();
+        boolean isTaken = find(swarms.panal(), reference)
+                .filter(copy -> !traits(copy).equals(traits(image)))
+                .isPresent();
+        return (isTag && isCurrent && !isTaken)
+                ? reference
+                : alias(ImageNames.repository(reference) + "@" + image.text("Id"));
+    }
+
+    /// Copies Docker's image of this id, and tags the copy for the reference `image`.
+    void copyAs(String id, String image) throws IOException {
         String loaded;
         try (InputStream archive = swarms.docker().stream(RequestPath.of(Operation.IMAGE_GET, id))) {
             loaded = await(swarms.panal().stream(RequestPath.of(Operation.IMAGE_LOAD), TAR, archive, -1));

@@ -2,6 +2,7 @@ package io.panal.client.migration;
 
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.core.access.Operation;
@@ -26,7 +27,7 @@ record Inventory(
         Map<String, String> networkNames,
         Map<String, JsonObject> secrets,
         Map<String, JsonObject> configs) {
-    /// The label of the services that these commands create for a moment.
+    /// The label of the services and containers that these commands create for a moment.
     static final String TEMPORARY = "panal.migration.temporary";
 
     static Inventory read(EngineClient engine) throws IOException {
@@ -54,6 +55,18 @@ record Inventory(
                 names,
                 byName(engine.list(Operation.SECRET_LIST), "Spec.Name"),
                 byName(engine.list(Operation.CONFIG_LIST), "Spec.Name"));
+    }
+
+    /// Inspects one object, which the engine may lack.
+    static Optional<JsonObject> find(EngineClient engine, Operation inspect, String name) throws IOException {
+        try {
+            return Optional.of(engine.get(inspect, name));
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
     }
 
     private static Map<String, JsonObject> byName(List<JsonObject> objects, String path) {

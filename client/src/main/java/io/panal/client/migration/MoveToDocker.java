@@ -38,8 +38,10 @@ public final class MoveToDocker {
     }
 
     public void run() throws CommandFailure, IOException {
+        Survey survey = Survey.read(swarms);
+        findings.addLosses(
+                new StackNeighbours(swarms, survey).readPanal(request.stacks()).findLosses(), request.isForced());
         if (!request.isForced()) {
-            Survey survey = Survey.read(swarms);
             survey.requireWholeGroups(request.stacks(), DockerService::isStopped, findings);
             inPanal(survey, request).forEach(service -> requireUnchanged(service, survey));
             inPanal(survey, request).forEach(service -> requireStoppable(service, survey.panal()));
@@ -67,6 +69,7 @@ public final class MoveToDocker {
             swarms.say("In Docker already: %s.".formatted(request.names()));
             return;
         }
+        findings.notes().forEach(note -> swarms.say("Note: " + note));
         String advice = "The way back is not complete: run `panal stack move --back %s`.".formatted(request.names());
         try (var _ = new Interruption(() -> swarms.say(advice))) {
             List<Returning> recorded = record(services);

@@ -77,12 +77,19 @@ public final class MoveToPanal {
             }
         }
         findings.requireNoObstacle();
+        findLosses(survey).obstacles().forEach(loss -> swarms.say("Note: " + loss));
         stop(plan);
         start(plan);
         swarms.say("Stopped in Docker. `panal stack move --back %s` starts it there again.".formatted(request.names()));
         if (!volumes.isEmpty()) {
             swarms.say(Findings.section("To carry the volumes:", volumes));
         }
+    }
+
+    private Findings findLosses(Survey survey) throws IOException {
+        return new StackNeighbours(swarms, survey)
+                .readDocker(request.stacks(), request.omitted())
+                .findLosses();
     }
 
     private String advice() {
@@ -139,6 +146,7 @@ public final class MoveToPanal {
         if (!request.isForced()) {
             survey.requireWholeGroups(request.stacks(), service -> !service.isStopped(), findings);
         }
+        findings.addLosses(findLosses(survey), request.isForced());
         List<ServicePlan> plans = ServicePlan.of(services, survey, findings);
         var checks = new ServiceChecks(survey, findings);
         checks.checkProxies(plans, request);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 ///
 /// @param spec Panal's; its references have empty ids until the secrets and configs are copied
 record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject spec) {
-    private static final String SOCKET = "/run/panal/docker.sock";
+    static final String SOCKET = "/run/panal/docker.sock";
 
     /// Leaves out jobs, and the services that have moved.
     static List<ServicePlan> of(List<DockerService> services, Survey survey, Findings findings) throws IOException {
@@ -83,17 +83,25 @@ record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject sp
 
     private void redirectMounts(Findings findings) {
         for (JsonObject mount : container().trees("Mounts")) {
-            String source = mount.text("Source");
-            if (source.matches("(/var)?/run/docker\\.sock")) {
-                mount.put("Source", SOCKET);
-                findings.note(
-                        service.subject(),
-                        "it gets Panal's socket: while Docker is installed, write %s in the compose file"
-                                .formatted(SOCKET));
-            } else if (source.matches("/var/lib/docker(/.*)?|(/var)?/run/?")) {
-                findings.note(service.subject(), "its mount of %s goes on showing Docker's files".formatted(source));
+            if (mount.has("Source")) {
+                mount.put("Source", redirectSource(mount.text("Source"), service.subject(), findings));
             }
         }
+    }
+
+    /// Returns the source that a mount has in Panal, and notes the mounts of Docker's own files.
+    static String redirectSource(String source, String subject, Findings findings) {
+        if (source.matches("(/var)?/run/docker\\.sock")) {
+            findings.note(
+                    subject,
+                    "it gets Panal's socket: while Docker is installed, write %s in the compose file"
+                            .formatted(SOCKET));
+            return SOCKET;
+        }
+        if (source.matches("/var/lib/docker(/.*)?|(/var)?/run/?")) {
+            findings.note(subject, "its mount of %s goes on showing Docker's files".formatted(source));
+        }
+        return source;
     }
 
     /// A pinned volume brings its task to its node by itself; all other files need a constraint.

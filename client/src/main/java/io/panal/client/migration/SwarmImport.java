@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /// Prints the plan for Docker's whole swarm, and copies what its services need. It stops nothing.
 public final class SwarmImport {
@@ -24,7 +25,15 @@ public final class SwarmImport {
         copies.planImages(services);
 
         print(swarms, "To copy:", table(copies.steps()));
-        print(swarms, "To move, one group at a time:", moves(survey, plans));
+        print(swarms, "To move, one group at a time:", moves(swarms, survey, plans));
+        ComposeProjects projects = ComposeProjects.read(swarms.docker());
+        print(
+                swarms,
+                "To move this server's compose projects, with their images:",
+                projects.names().stream()
+                        .filter(name -> !projects.hasLeft(name))
+                        .map("panal stack move "::concat)
+                        .toList());
         for (DockerService proxy :
                 services.stream().filter(ServiceChecks::isTraefik).toList()) {
             print(
@@ -53,7 +62,7 @@ public final class SwarmImport {
         swarms.say(isDry ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
     }
 
-    private static void print(Swarms swarms, String title, Collection<String> lines) {
+    static void print(Swarms swarms, String title, Collection<String> lines) {
         if (!lines.isEmpty()) {
             swarms.say(Findings.section(title, lines) + "\n");
         }
@@ -67,7 +76,7 @@ public final class SwarmImport {
                 .toList();
     }
 
-    private static List<String> moves(Survey survey, List<ServicePlan> plans) {
+    private static List<String> moves(Swarms swarms, Survey survey, List<ServicePlan> plans) throws IOException {
         List<String> lines = new ArrayList<>();
         for (StackGroup group : survey.groups(service -> !survey.isMoved(service))) {
             lines.add("panal stack move " + String.join(" ", group.stacks()));
@@ -80,6 +89,10 @@ public final class SwarmImport {
                     .map(held -> "    carries " + held.subject())
                     .distinct()
                     .forEach(lines::add);
+            lines.addAll(new StackNeighbours(swarms, survey)
+                    .readDocker(group.stacks(), Set.of())
+                    .findLosses()
+                    .describeAsLosses());
         }
         return lines;
     }

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Docker's swarm and Panal's, seen from a server that is a manager in both.
+/// Docker's swarm and Panal's, seen from a server that is a manager in both. Compose projects need no swarm.
 ///
 /// @param session the session with Panal
 /// @param configuration the directory with the docker client's logins
@@ -24,27 +24,43 @@ public record Swarms(
         implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /// @throws CommandFailure unless one daemon is Docker's, the other is Panal's, and both are managers
+    /// Connects to both daemons.
+    ///
+    /// @throws CommandFailure unless one daemon is Docker's, and the other is Panal's
     public static Swarms open(ClientSession session, DaemonAddress address, Path configuration)
             throws CommandFailure, IOException {
         var docker = new EngineClient(() -> new HttpConnection(address), "");
-        boolean managesDocker = docker.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable");
-        if (docker.isPanal() || !managesDocker) {
+        docker.get(Operation.SYSTEM_INFO);
+        if (docker.isPanal()) {
             docker.close();
             throw CommandFailure.because(
-                    "%s is %s: run this on a manager of Docker's swarm, or name its socket with --from"
-                            .formatted(address.name(), docker.isPanal() ? "Panal, not Docker" : "no swarm manager"));
+                    "%s is Panal, not Docker: name Docker's socket with --from".formatted(address.name()));
         }
         EngineClient panal = session.engine();
-        if (!panal.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable") || !panal.isPanal()) {
+        panal.get(Operation.SYSTEM_INFO);
+        if (!panal.isPanal()) {
             docker.close();
             throw CommandFailure.because(
-                    panal.isPanal()
-                            ? "this server is no manager of a Panal swarm: create one beside Docker's with\n"
-                                    + "panal swarm init --advertise-addr ADDRESS --listen-addr 0.0.0.0:2387 --data-path-port 4889"
-                            : "this client talks to Docker instead of Panal: start Panal, and unset DOCKER_HOST");
+                    "this client talks to Docker instead of Panal: start Panal, and unset DOCKER_HOST");
         }
         return new Swarms(session, panal, docker, address, configuration);
+    }
+
+    /// Returns whether this server is a manager of Docker's swarm.
+    public boolean hasDockerSwarm() throws IOException {
+        return isManager(docker);
+    }
+
+    /// Fails unless this server is a manager of Panal's swarm, which stacks need and compose projects do not.
+    public void requirePanalSwarm() throws CommandFailure, IOException {
+        if (!isManager(panal)) {
+            throw CommandFailure.because("this server is no manager of a Panal swarm: create one beside Docker's with\n"
+                    + "panal swarm init --advertise-addr ADDRESS --listen-addr 0.0.0.0:2387 --data-path-port 4889");
+        }
+    }
+
+    static boolean isManager(EngineClient engine) throws IOException {
+        return engine.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable");
     }
 
     void say(String line) {
@@ -78,7 +94,9 @@ public record Swarms(
                 DockerVolumes.carry(panal, carries.stream().distinct().toList())) {
             Carry carry = outcome.carry();
             String volume = "volume %s on %s"
-                    .formatted(carry.newName().isEmpty() ? carry.name() : carry.newName(), carry.node());
+                    .formatted(
+                            carry.newName().isEmpty() ? carry.name() : carry.newName(),
+                            carry.node().isEmpty() ? "this server" : carry.node());
             if (!outcome.error().isEmpty()) {
                 failures.add(volume + ": " + outcome.error());
             } else if (outcome.isChanged()) {

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /// Waits for the tasks of either swarm.
 final class TaskWaits {
     /// A program that cannot start often runs for a moment.
-    private static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
+    static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
 
     private TaskWaits() {}
 

@@ -1,4 +1,4 @@
-/// Moves stacks from a Docker swarm on the same servers, and back.
+/// Moves stacks and compose projects from a Docker on the same servers, and back.
 ///
 /// **Invariant:** nothing of Docker's is deleted, and a secret is only in memory. The two swarms hold all state, so
 /// each command can be repeated after a kill.

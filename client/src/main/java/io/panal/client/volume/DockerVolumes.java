@@ -17,7 +17,14 @@ public final class DockerVolumes {
     private DockerVolumes() {}
 
     /// @param withoutDocker the host names of the nodes that find no running dockerd
-    public record Listing(List<Found> volumes, List<Silent> silent, List<String> withoutDocker) {}
+    /// @param containers Docker's containers outside services, each with its node's `Hostname`
+    /// @param guests Panal's containers outside services, once for each overlay, with their node's `Hostname`
+    public record Listing(
+            List<Found> volumes,
+            List<Silent> silent,
+            List<String> withoutDocker,
+            List<JsonObject> containers,
+            List<JsonObject> guests) {}
 
     /// A node whose volumes are unknown.
     public record Silent(String nodeId, String hostname, String reason) {}
@@ -66,7 +73,15 @@ public final class DockerVolumes {
                 nodes.stream()
                         .filter(node -> node.text("Error").isEmpty() && !node.isTrue("KnowsUsers"))
                         .map(node -> node.text("Hostname"))
-                        .toList());
+                        .toList(),
+                collectWithHostnames(nodes, "Containers"),
+                collectWithHostnames(nodes, "Guests"));
+    }
+
+    private static List<JsonObject> collectWithHostnames(List<JsonObject> nodes, String member) {
+        return nodes.stream()
+                .flatMap(node -> node.trees(member).stream().map(entry -> entry.put("Hostname", node.text("Hostname"))))
+                .toList();
     }
 
     private static Found found(JsonObject node, JsonObject volume) {

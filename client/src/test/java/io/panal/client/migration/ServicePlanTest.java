@@ -56,7 +56,7 @@ class ServicePlanTest {
         service.make("Spec").put("Name", "db").make("Mode.Replicated").put("Replicas", replicas);
         service.make("Spec.TaskTemplate.ContainerSpec")
                 .put("Mounts", List.of(Map.of("Type", "volume", "Source", source, "Target", "/data")));
-        var listing = new Listing(volumes, List.of(), withoutDocker);
+        var listing = new Listing(volumes, List.of(), withoutDocker, List.of(), List.of());
         var survey = new Survey(swarm(Map.of("db", service)), swarm(Map.of()), listing);
         var findings = new Findings();
         List<String> carried = new ArrayList<>();
@@ -86,7 +86,10 @@ class ServicePlanTest {
                 Map.of(),
                 Map.of(),
                 Map.of());
-        var survey = new Survey(swarm(Map.of("edge", service)), panal, new Listing(volumes, List.of(), List.of()));
+        var survey = new Survey(
+                swarm(Map.of("edge", service)),
+                panal,
+                new Listing(volumes, List.of(), List.of(), List.of(), List.of()));
         var checks = new ServiceChecks(survey, new Findings());
 
         checks.checkProxies(List.of(), new MoveRequest(Set.of(), Set.of(), false, Duration.ZERO));

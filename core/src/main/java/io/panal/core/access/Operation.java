@@ -36,6 +36,9 @@ public enum Operation {
     IMAGE_TAG("POST /images/{name...}/tag", Subject.NONE, Place.HOST),
     IMAGE_REMOVE("DELETE /images/{name...}", Subject.NONE, Place.HOST),
     PLUGIN_INSPECT("GET /plugins/{name...}/json", Subject.NONE, Place.HOST, Access.HIDDEN),
+    VOLUME_LIST_LOCAL("GET /volumes", Subject.NONE, Place.HOST),
+    VOLUME_CREATE("POST /volumes/create", Subject.NONE, Place.HOST),
+    VOLUME_REMOVE_LOCAL("DELETE /volumes/{name}", Subject.NONE, Place.HOST),
     VOLUME_INSPECT_LOCAL("GET /volumes/{name}", Subject.NONE, Place.HOST, Access.HIDDEN),
 
     SWARM_INSPECT("GET /swarm", Subject.NONE, Place.CLUSTER, Access.SWARM_FACTS),
@@ -127,6 +130,11 @@ public enum Operation {
     ROUTE_PROXIES("GET /panal/proxies", Subject.NONE, Place.HOST, Access.SWARM_FACTS),
 
     CONTAINER_LIST("GET /containers/json", Subject.NONE, Place.HOST, Access.STACK_STATE),
+    CONTAINER_CREATE("POST /containers/create", Subject.NONE, Place.HOST),
+    CONTAINER_START("POST /containers/{name}/start", Subject.NONE, Place.HOST),
+    CONTAINER_STOP("POST /containers/{name}/stop", Subject.NONE, Place.HOST),
+    CONTAINER_UPDATE("POST /containers/{name}/update", Subject.NONE, Place.HOST),
+    CONTAINER_REMOVE("DELETE /containers/{name...}", Subject.NONE, Place.HOST),
     CONTAINER_INSPECT("GET /containers/{name...}/json", Subject.CONTAINER, Place.TASK, Access.OWN_TASK),
     CONTAINER_LOGS("GET /containers/{name}/logs", Subject.CONTAINER, Place.TASK, Access.STACK_STATE),
     CONTAINER_STATS("GET /containers/{name}/stats", Subject.CONTAINER, Place.TASK, Access.STACK_STATE),

@@ -64,13 +64,18 @@ record DockerSwarm(Place place, ImageRegistry registry, String password) impleme
     private void installPanal() throws IOException {
         on(InviteIT.PACKAGE.formatted(Files.readString(Path.of("../setup/package/pack"))))
                 .must();
-        for (String machine : MACHINES) {
+        openFirewalls(place, MACHINES);
+    }
+
+    /// Restarts Panal's daemons with the permission to open Docker's firewall, which the package gives.
+    static void openFirewalls(Place place, List<String> machines) {
+        for (String machine : machines) {
             place.inside(machine, """
                     touch /etc/panal/open-firewall
                     old=$(pgrep -f '^[^ ]*java .*Main daemon'); kill $old; tail --pid $old -s 0.1 -f /dev/null
                     """).must();
         }
-        MACHINES.forEach(machine ->
+        machines.forEach(machine ->
                 Eventually.asserted(() -> place.panal(machine, "info").must()));
     }
 

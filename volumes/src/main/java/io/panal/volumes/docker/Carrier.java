@@ -2,6 +2,7 @@ package io.panal.volumes.docker;
 
 import io.panal.containers.specification.Subvolumes;
 import io.panal.containers.specification.Volumes;
+import io.panal.core.codec.Since;
 import io.panal.core.text.Printable;
 import io.panal.core.volume.UncarriedVolumes;
 import io.panal.kernel.disk.Directories;
@@ -67,14 +68,21 @@ public final class Carrier {
     /// @param isChanged whether a volume has changed sides
     /// @param knowsUsers whether dockerd was found, and has named the containers of the listed volumes
     /// @param error empty after success
-    public record Response(List<DockerVolume> volumes, boolean isChanged, boolean knowsUsers, String error) {
+    /// @param containers Docker's containers outside services; an older node sends none
+    public record Response(
+            List<DockerVolume> volumes,
+            boolean isChanged,
+            boolean knowsUsers,
+            String error,
+            @Since("0.3.1") List<DockerContainer> containers) {
         public Response {
             volumes = List.copyOf(volumes);
             error = Printable.line(error);
+            containers = List.copyOf(containers);
         }
 
         public static Response failed(String error) {
-            return new Response(List.of(), false, false, error);
+            return new Response(List.of(), false, false, error, List.of());
         }
     }
 
@@ -183,11 +191,16 @@ public final class Carrier {
     public Response respond(Optional<Carry> request) throws InterruptedException {
         try {
             return request.isEmpty()
-                    ? new Response(list(), false, hasDocker() && docker.engine().isPresent(), "")
-                    : new Response(List.of(), carry(request.get()), false, "");
+                    ? new Response(list(), false, hasDocker() && docker.engine().isPresent(), "", listContainers())
+                    : new Response(List.of(), carry(request.get()), false, "", List.of());
         } catch (IOException failed) {
             return Response.failed(String.valueOf(failed.getMessage()));
         }
+    }
+
+    private List<DockerContainer> listContainers() throws IOException {
+        Optional<DockerEngine> engine = hasDocker() ? docker.engine() : Optional.empty();
+        return engine.isEmpty() ? List.of() : engine.get().listPlainContainers();
     }
 
     /// Anonymous volumes without a container come last.

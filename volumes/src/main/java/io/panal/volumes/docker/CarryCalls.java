@@ -65,22 +65,47 @@ public record CarryCalls(Carrier local, Managers swarm) {
 
     private List<Object> list() throws IOException, InterruptedException {
         if (swarm.copy().isEmpty()) {
-            return List.of(shown("", "", local.respond(Optional.empty())));
+            return List.of(shown("", "", local.respond(Optional.empty()), List.of()));
         }
-        List<Node> nodes = swarm.view().nodes().all().stream()
+        View view = swarm.view();
+        List<Node> nodes = view.nodes().all().stream()
                 .sorted(Comparator.comparing(Node::hostname))
                 .toList();
         List<Carrier.Response> responses = ask(nodes, Optional.empty());
         return IntStream.range(0, nodes.size())
-                .mapToObj(i -> shown(nodes.get(i).id().value(), nodes.get(i).hostname(), responses.get(i)))
+                .mapToObj(i -> shown(
+                        nodes.get(i).id().value(),
+                        nodes.get(i).hostname(),
+                        responses.get(i),
+                        listGuests(view, nodes.get(i))))
                 .toList();
     }
 
-    private static Object shown(String id, String hostname, Carrier.Response response) {
+    /// Lists the plain containers that a node has on Panal's overlays, which the way back would cut off.
+    private static List<?> listGuests(View view, Node node) {
+        return view.guestsOn(node.id()).stream()
+                .map(guest -> Map.of(
+                        "Name",
+                                guest.attachment().aliases().stream()
+                                        .findFirst()
+                                        .orElse(guest.container()),
+                        "Networks",
+                                view
+                                        .networks()
+                                        .find(guest.network())
+                                        .map(network -> network.spec().name())
+                                        .stream()
+                                        .toList()))
+                .toList();
+    }
+
+    private static Object shown(String id, String hostname, Carrier.Response response, List<?> guests) {
         return Map.of(
                 "NodeID", id,
                 "Hostname", hostname,
                 "Volumes", response.volumes(),
+                "Containers", response.containers(),
+                "Guests", guests,
                 "KnowsUsers", response.knowsUsers(),
                 "Error", response.error());
     }

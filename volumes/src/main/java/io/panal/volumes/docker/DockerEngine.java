@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +30,9 @@ import tools.jackson.databind.JsonNode;
 record DockerEngine(Path socket) {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final List<String> STOPPED = List.of("created", "exited", "dead", "removing");
+
+    /// Limits the reported containers, which must fit into one message with the volumes.
+    private static final int CONTAINERS_MAX = 300;
 
     record Described(String name, String driver, String mountpoint, Map<String, String> labels) {
         boolean isLocal() {
@@ -56,14 +60,12 @@ record DockerEngine(Path socket) {
     /// All containers, by the names of their volumes.
     Map<String, List<DockerVolume.User>> users() throws IOException {
         Map<String, List<DockerVolume.User>> users = new TreeMap<>();
-        JsonNode containers = ask("GET /containers/json?all=1", new byte[0], JsonNode.class)
-                .orElseThrow(() -> new IOException("Docker did not list its containers: see its log"));
-        for (JsonNode container : containers) {
+        for (JsonNode container : listContainers()) {
             JsonNode labels = container.path("Labels");
             for (JsonNode mount : container.path("Mounts")) {
                 users.computeIfAbsent(mount.path("Name").asString(""), _ -> new ArrayList<>())
                         .add(new DockerVolume.User(
-                                container.path("Names").path(0).asString("").replaceFirst("^/", ""),
+                                nameOf(container),
                                 labels.path(Carrier.STACK).asString(""),
                                 labels.path("com.docker.swarm.service.name").asString(""),
                                 labels.path("com.docker.swarm.task.id").asString(""),
@@ -72,6 +74,55 @@ record DockerEngine(Path socket) {
             }
         }
         return users;
+    }
+
+    /// Lists the containers that belong to no service, the running ones first.
+    List<DockerContainer> listPlainContainers() throws IOException {
+        return listContainers()
+                .valueStream()
+                .filter(container -> !container.path("Labels").has("com.docker.swarm.task.id"))
+                .map(DockerEngine::describe)
+                .sorted(Comparator.comparing(container -> !container.isRunning()))
+                .limit(CONTAINERS_MAX)
+                .toList();
+    }
+
+    private static DockerContainer describe(JsonNode container) {
+        return new DockerContainer(
+                container.path("Id").asString(""),
+                nameOf(container),
+                container.path("Image").asString(""),
+                !STOPPED.contains(container.path("State").asString("")),
+                List.copyOf(container.at("/NetworkSettings/Networks").propertyNames()),
+                container
+                        .path("Mounts")
+                        .valueStream()
+                        .map(mount -> mount.path(mount.has("Name") ? "Name" : "Source")
+                                .asString(""))
+                        .toList(),
+                container
+                        .path("Labels")
+                        .propertyStream()
+                        .filter(label -> !label.getValue().asString("").equals("false"))
+                        .map(Map.Entry::getKey)
+                        .filter(key -> !key.matches("(com\\.docker|org\\.opencontainers)\\..*"))
+                        .toList());
+    }
+
+    /// Returns a container's own name. Its other names, such as `/web/db`, are links.
+    private static String nameOf(JsonNode container) {
+        return container
+                .path("Names")
+                .valueStream()
+                .map(name -> name.asString("").replaceFirst("^/", ""))
+                .filter(name -> !name.contains("/"))
+                .findFirst()
+                .orElse("");
+    }
+
+    private JsonNode listContainers() throws IOException {
+        return ask("GET /containers/json?all=1", new byte[0], JsonNode.class)
+                .orElseThrow(() -> new IOException("Docker did not list its containers: see its log"));
     }
 
     /// @return empty for status 404

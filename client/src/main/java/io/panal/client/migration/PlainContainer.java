@@ -1,0 +1,121 @@
+package io.panal.client.migration;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Describes a container of either engine that belongs to no service.
+///
+/// @param json the response of `inspect`
+record PlainContainer(JsonObject json) {
+    static final String PROJECT_LABEL = "com.docker.compose.project";
+
+    /// The members of `HostConfig` that can name another container.
+    static final List<String> NAMESPACE_MODES = List.of("NetworkMode", "PidMode", "IpcMode");
+
+    /// Lists this server's containers by name, also the stopped ones.
+    static List<PlainContainer> list(EngineClient engine) throws IOException {
+        List<PlainContainer> containers = new ArrayList<>();
+        for (JsonObject summary :
+                engine.list(RequestPath.of(Operation.CONTAINER_LIST).with("all", true))) {
+            Map<String, String> labels = summary.strings("Labels");
+            if (!labels.containsKey("com.docker.swarm.task.id") && !labels.containsKey(Inventory.TEMPORARY)) {
+                Inventory.find(engine, Operation.CONTAINER_INSPECT, summary.text("Id"))
+                        .ifPresent(json -> containers.add(new PlainContainer(json)));
+            }
+        }
+        containers.sort(Comparator.comparing(PlainContainer::name));
+        return containers;
+    }
+
+    String id() {
+        return json.text("Id");
+    }
+
+    String name() {
+        return json.text("Name").replaceFirst("^/", "");
+    }
+
+    String subject() {
+        return "container " + name();
+    }
+
+    String label(String key) {
+        return json.strings("Config.Labels").getOrDefault(key, "");
+    }
+
+    /// Returns its compose project; empty for a container of `docker run` or `docker compose run`.
+    ///
+    /// The project's label alone does not tell, because a container inherits it from an image that compose built.
+    String project() {
+        return label("com.docker.compose.oneoff").equals("False") ? label(PROJECT_LABEL) : "";
+    }
+
+    boolean isRunning() {
+        return json.isTrue("State.Running");
+    }
+
+    /// Returns whether it runs and has passed its health check, if it has one.
+    boolean isHealthy() {
+        return json.text("State.Status").equals("running")
+                && json.text("State.Health.Status").matches("|none|healthy");
+    }
+
+    List<JsonObject> mounts() {
+        return json.trees("Mounts");
+    }
+
+    List<String> volumes() {
+        return mounts().stream()
+                .filter(mount -> mount.text("Type").equals("volume"))
+                .map(mount -> mount.text("Name"))
+                .toList();
+    }
+
+    /// Returns the names of its networks, without the predefined ones.
+    List<String> networks() {
+        return json.tree("NetworkSettings.Networks").map().keySet().stream()
+                .filter(name -> !Workload.PREDEFINED_NETWORKS.contains(name))
+                .toList();
+    }
+
+    JsonObject endpoint(String network) {
+        return JsonObject.of(json.tree("NetworkSettings.Networks").map().get(network));
+    }
+
+    /// Returns the ids or names of the containers whose namespaces it joins.
+    List<String> namespaceOwners() {
+        return NAMESPACE_MODES.stream()
+                .map(json.tree("HostConfig")::text)
+                .filter(mode -> mode.startsWith("container:"))
+                .map(mode -> mode.substring("container:".length()))
+                .toList();
+    }
+
+    boolean isCalled(String idOrName) {
+        return id().equals(idOrName) || name().equals(idOrName);
+    }
+
+    boolean dependsOn(PlainContainer other) {
+        return hasDependency(other, "") || namespaceOwners().stream().anyMatch(other::isCalled);
+    }
+
+    boolean needsHealthOf(PlainContainer other) {
+        return hasDependency(other, "service_healthy");
+    }
+
+    /// Reads compose's label, whose entries look like `db:service_healthy:false`.
+    private boolean hasDependency(PlainContainer other, String condition) {
+        String prefix = other.label("com.docker.compose.service") + ":" + condition;
+        return project().equals(other.project())
+                && Stream.of(label("com.docker.compose.depends_on").split(",", -1))
+                        .anyMatch(entry -> (entry + ":").startsWith(prefix));
+    }
+}

@@ -1,0 +1,282 @@
+package io.panal.client.migration;
+
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
+import io.panal.client.volume.DockerVolumes;
+import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.core.access.Operation;
+import io.panal.core.manager.allocator.Subnet;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Plans the move of compose projects to Panal, and makes the copies that need no stop.
+final class ProjectPlan {
+    private static final Pattern IPV4_ADDRESS = Pattern.compile("\\b\\d{1,3}(\\.\\d{1,3}){3}\\b");
+    private static final String IMAGE_LABEL = "com.docker.compose.image";
+
+    private final Swarms swarms;
+    private final ProjectSurvey survey;
+    private final Findings findings;
+    private final List<PlainContainer> originals;
+    private final List<ContainerPlan> containers = new ArrayList<>();
+    private final Set<String> renumberedNetworks = new TreeSet<>();
+    private final List<Copies.Step> networksAndVolumes = new ArrayList<>();
+
+    /// Docker's ids of the images that Panal lacks, by their names in Panal.
+    private final Map<String, String> missingImages = new TreeMap<>();
+
+    /// What `--force` accepts.
+    private final Findings losses;
+
+    /// Makes the plan, and changes nothing.
+    ProjectPlan(Swarms swarms, ProjectSurvey survey, Set<String> projects, Findings findings) throws IOException {
+        this.swarms = swarms;
+        this.survey = survey;
+        this.findings = findings;
+        this.originals = survey.docker().originals(projects);
+        this.losses = survey.readNeighbours(swarms.docker(), projects).findLosses();
+        survey.requireNoService(swarms.panal(), projects, findings);
+        for (String network : originals.stream()
+                .flatMap(container -> container.networks().stream())
+                .distinct()
+                .toList()) {
+            planNetwork(network);
+        }
+        for (String volume : survey.docker().volumes(projects)) {
+            planVolume(volume);
+        }
+        for (List<PlainContainer> group : ContainerRuns.orderByDependencies(originals)) {
+            for (PlainContainer original : group) {
+                ContainerPlan plan = ContainerPlan.of(original, originals, renumberedNetworks, findings);
+                planImage(plan);
+                checkContainer(original);
+                noteFiles(original);
+                containers.add(plan);
+            }
+        }
+    }
+
+    /// Returns the containers in the order of their dependencies.
+    List<ContainerPlan> containers() {
+        return List.copyOf(containers);
+    }
+
+    Findings losses() {
+        return losses;
+    }
+
+    Set<String> missingImages() {
+        return missingImages.keySet();
+    }
+
+    /// Plans a bridge with another subnet, because Docker's bridge keeps its route for the way back.
+    private void planNetwork(String name) throws IOException {
+        String subject = "network " + name;
+        JsonObject network =
+                Inventory.find(swarms.docker(), Operation.NETWORK_INSPECT, name).orElse(JsonObject.empty());
+        boolean isInPanal =
+                Inventory.find(swarms.panal(), Operation.NETWORK_INSPECT, name).isPresent();
+        if (!network.text("Driver").equals("bridge")) {
+            if (!isInPanal) {
+                findings.refuse(subject, "only bridges move with a project: create a network of this name in Panal");
+            }
+            return;
+        }
+        renumberedNetworks.add(name);
+        String subnets = network.trees("IPAM.Config").stream()
+                .map(range -> range.text("Subnet"))
+                .collect(Collectors.joining(" and "));
+        findings.note(
+                subject, "its names stay, but its addresses are no longer in %s: check allow-lists".formatted(subnets));
+        originals.forEach(container -> checkAddresses(container, network));
+        if (!isInPanal) {
+            JsonObject body = network.copy();
+            body.map()
+                    .keySet()
+                    .retainAll(Set.of("Name", "Driver", "Labels", "Options", "Internal", "Attachable", "EnableIPv6"));
+            if (body.tree("Options").map().remove("com.docker.network.bridge.name") != null) {
+                findings.note(subject, "its bridge gets another interface name: check firewall rules");
+            }
+            networksAndVolumes.add(
+                    new Copies.Step(subject, "", () -> swarms.panal().post(Operation.NETWORK_CREATE, body.map())));
+        }
+    }
+
+    private void checkAddresses(PlainContainer container, JsonObject network) {
+        String name = network.text("Name");
+        JsonObject fixed = container.endpoint(name).tree("IPAMConfig");
+        List<String> addresses = new ArrayList<>(List.of(fixed.text("IPv4Address"), fixed.text("IPv6Address")));
+        addresses.removeIf(String::isEmpty);
+        List<Subnet> subnets = Copies.subnets(network);
+        for (String path : List.of("Config.Env", "Config.Cmd", "HostConfig.ExtraHosts", "HostConfig.Dns")) {
+            IPV4_ADDRESS
+                    .matcher(String.join(" ", container.json().texts(path)))
+                    .results()
+                    .map(MatchResult::group)
+                    .filter(text -> Subnet.address(text).stream()
+                            .anyMatch(address -> subnets.stream().anyMatch(subnet -> subnet.contains(address))))
+                    .forEach(addresses::add);
+        }
+        addresses.forEach(address -> losses.refuse(
+                container.subject(),
+                "its settings name %s, but network %s gets another subnet: use names instead"
+                        .formatted(address, name)));
+    }
+
+    private void planVolume(String name) throws IOException {
+        String subject = "volume " + name;
+        Optional<Found> found = survey.volumes().stream()
+                .filter(volume -> volume.name().equals(name))
+                .findFirst();
+        if (found.isEmpty()) {
+            findings.refuse(
+                    subject,
+                    "Panal does not find it in Docker: set PANAL_DOCKER_HOST and PANAL_DOCKER_ROOT in /etc/default/panal, and restart Panal");
+        } else if (found.get().state() == DockerVolumes.State.ELSEWHERE) {
+            planDeviceVolume(subject, swarms.docker().get(Operation.VOLUME_INSPECT_LOCAL, name));
+        } else if (!found.get().obstacle().isEmpty()) {
+            findings.refuse(subject, found.get().obstacle());
+        } else {
+            found.get().users().stream()
+                    .filter(user -> user.isRunning()
+                            && originals.stream().noneMatch(container -> container.isCalled(user.container())))
+                    .forEach(user -> findings.refuse(
+                            subject, "container %s uses it too: stop that first".formatted(user.container())));
+        }
+    }
+
+    /// Plans a volume with the same options for one on a device or share, which has no files to carry.
+    private void planDeviceVolume(String subject, JsonObject volume) throws IOException {
+        Optional<JsonObject> twin = Inventory.find(swarms.panal(), Operation.VOLUME_INSPECT_LOCAL, volume.text("Name"));
+        if (!volume.text("Driver").equals("local")) {
+            findings.refuse(
+                    subject,
+                    "Panal has no volume plugin %s: change the project in Docker first"
+                            .formatted(volume.text("Driver")));
+        } else if (twin.isEmpty()) {
+            Object body = Map.of(
+                    "Name",
+                    volume.text("Name"),
+                    "Labels",
+                    volume.strings("Labels"),
+                    "DriverOpts",
+                    volume.strings("Options"));
+            networksAndVolumes.add(
+                    new Copies.Step(subject, "", () -> swarms.panal().post(Operation.VOLUME_CREATE, body)));
+        } else if (!twin.get().strings("Options").equals(volume.strings("Options"))) {
+            findings.refuse(subject, "Panal has one of this name with other options: remove that one");
+        }
+    }
+
+    /// Plans a copy of the image that the container runs, whatever its tag means by now.
+    private void planImage(ContainerPlan plan) throws IOException {
+        String subject = plan.original().subject();
+        String reference = plan.request().text("Image");
+        Optional<JsonObject> image =
+                ImageCopies.find(swarms.docker(), plan.original().json().text("Image"));
+        if (image.isEmpty()) {
+            findings.refuse(subject, "Docker no longer has its image: run `docker compose up -d` first");
+            return;
+        }
+        String name = new ImageCopies(swarms).chooseName(reference, image.get());
+        if (!name.equals(reference)) {
+            findings.note(
+                    subject,
+                    "its image is called %s in Panal, because %s would not mean the same image"
+                            .formatted(name, reference));
+        }
+        plan.request().put("Image", name);
+        if (ImageCopies.find(swarms.panal(), name).isEmpty()) {
+            missingImages.put(name, image.get().text("Id"));
+        }
+    }
+
+    private void checkContainer(PlainContainer original) {
+        if (original.json().isTrue("State.Paused")) {
+            findings.refuse(original.subject(), "it is paused: unpause or stop it");
+        }
+        for (JsonObject mount : original.mounts()) {
+            String source = mount.text("Source");
+            if (mount.text("Type").equals("bind") && source.matches(".*/volumes/[^/]+/_data(/.*)?")) {
+                losses.refuse(
+                        original.subject(),
+                        "its bind mount of %s does not follow a volume that moves: mount the volume by its name"
+                                .formatted(source));
+            }
+        }
+        if (original.json().isTrue("HostConfig.AutoRemove")) {
+            findings.refuse(original.subject(), "Docker would delete it when it stops: create it without --rm");
+        }
+        for (PlainContainer twin : survey.panal()) {
+            boolean isOfProject = twin.project().equals(original.project());
+            boolean isLeftover =
+                    !twin.isRunning() && !twin.label(ContainerPlan.ORIGIN_LABEL).isEmpty();
+            if (isOfProject && survey.docker().hasLeft(original.project())) {
+                continue;
+            }
+            if (isOfProject && isLeftover) {
+                findings.note(twin.subject(), "the move removes the stopped copy that the way back left in Panal");
+            } else if (isOfProject || twin.isCalled(original.name())) {
+                findings.refuse(twin.subject(), "Panal has it already: remove it there");
+            }
+        }
+    }
+
+    private void noteFiles(PlainContainer original) throws IOException {
+        WritableLayers.Changes changes = WritableLayers.readChanges(swarms.docker(), original);
+        if (!changes.lasting().isEmpty()) {
+            findings.note(
+                    original.subject(),
+                    "its files outside volumes are copied while it is stopped, but not on the way back: "
+                            + WritableLayers.summarize(changes.lasting()));
+        }
+        if (!changes.deleted().isEmpty()) {
+            findings.note(
+                    original.subject(),
+                    "files that it has deleted from its image return: " + WritableLayers.summarize(changes.deleted()));
+        }
+    }
+
+    /// Copies the images, and has Panal validate each container by creating its staging container.
+    void prepareContainers() throws IOException {
+        for (Map.Entry<String, String> image : missingImages.entrySet()) {
+            swarms.say("Copying " + ImageCopies.subject(image.getKey()));
+            new ImageCopies(swarms).copyAs(image.getValue(), image.getKey());
+        }
+        for (ContainerPlan plan : containers) {
+            Optional<JsonObject> image =
+                    ImageCopies.find(swarms.panal(), plan.request().text("Image"));
+            if (image.isEmpty()) {
+                continue;
+            }
+            // Compose replaces a container whose label differs from the id of its image.
+            plan.request().make("Labels").put(IMAGE_LABEL, image.get().text("Id"));
+            try {
+                if (!survey.docker().hasLeft(plan.original().project())) {
+                    new WritableLayers(swarms).createStaging(plan);
+                }
+            } catch (RefusedException refused) {
+                findings.refuse(plan.original().subject(), refused.reason());
+            }
+        }
+    }
+
+    void createNetworksAndVolumes() throws IOException {
+        for (Copies.Step step : networksAndVolumes) {
+            try {
+                step.action().run();
+            } catch (RefusedException refused) {
+                findings.refuse(step.subject(), refused.reason());
+            }
+        }
+    }
+}

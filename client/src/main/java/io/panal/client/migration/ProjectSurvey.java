@@ -1,0 +1,128 @@
+package io.panal.client.migration;
+
+import io.panal.client.deploy.SwarmVolumes;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.volume.DockerVolumes;
+import io.panal.client.volume.DockerVolumes.Carry;
+import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Holds the plain containers of both engines and Docker's volumes, on this server and at one moment.
+///
+/// @param pins the pinned volumes of Panal's swarm; empty unless this server is a manager
+record ProjectSurvey(
+        String hostname,
+        ComposeProjects docker,
+        List<PlainContainer> panal,
+        List<Found> volumes,
+        List<JsonObject> pins) {
+    static ProjectSurvey read(Swarms swarms) throws CommandFailure, IOException {
+        JsonObject info = swarms.panal().get(Operation.SYSTEM_INFO);
+        boolean isManager = info.isTrue("Swarm.ControlAvailable");
+        String node = isManager ? info.text("Swarm.NodeID") : "";
+        DockerVolumes.Listing listing = DockerVolumes.list(swarms.panal());
+        for (DockerVolumes.Silent silent : listing.silent()) {
+            if (silent.nodeId().equals(node)) {
+                throw CommandFailure.because("Panal cannot list Docker's volumes: " + silent.reason());
+            }
+        }
+        return new ProjectSurvey(
+                info.text("Name"),
+                ComposeProjects.read(swarms.docker()),
+                PlainContainer.list(swarms.panal()),
+                listing.volumes().stream()
+                        .filter(found -> found.nodeId().equals(node))
+                        .toList(),
+                isManager ? SwarmVolumes.list(swarms.panal()).orElse(List.of()) : List.of());
+    }
+
+    List<PlainContainer> containersInPanal(Set<String> projects) {
+        return panal.stream()
+                .filter(container -> projects.contains(container.project()))
+                .toList();
+    }
+
+    /// Returns the projects' volumes whose files are in a data root, and not on a device or share.
+    Stream<Found> localVolumes(Set<String> projects) {
+        Set<String> names = docker.volumes(projects);
+        return volumes.stream()
+                .filter(found -> names.contains(found.name()) && found.state() != DockerVolumes.State.ELSEWHERE);
+    }
+
+    /// Carries the projects' volumes that are not on the desired side yet.
+    void carryVolumes(Swarms swarms, Set<String> projects, boolean isBack) throws IOException {
+        List<Carry> carries = new ArrayList<>();
+        for (String name : docker.volumes(projects)) {
+            // A volume that Docker has pruned since the move is not listed.
+            Found volume = volumes.stream()
+                    .filter(found -> found.name().equals(name))
+                    .findFirst()
+                    .orElse(new Found("", "", name, DockerVolumes.State.CARRIED, "", List.of()));
+            boolean isInPanal = Inventory.find(swarms.panal(), Operation.VOLUME_INSPECT_LOCAL, name)
+                    .filter(twin -> !twin.has("Options.device"))
+                    .isPresent();
+            boolean needsCarry = switch (volume.state()) {
+                case FILLED -> !isBack;
+                case EMPTY -> !isBack || isInPanal;
+                case CARRIED -> isBack && isInPanal;
+                case ELSEWHERE -> false;
+            };
+            if (needsCarry) {
+                carries.add(new Carry(volume.hostname(), name, "", isBack));
+            }
+        }
+        List<String> failures = swarms.carry(carries);
+        if (!failures.isEmpty()) {
+            throw new IOException(String.join("\n", failures));
+        }
+    }
+
+    /// Divides the workloads of the engine that the projects leave.
+    Neighbours readNeighbours(EngineClient engine, Set<String> projects) throws IOException {
+        List<Workload> moving = new ArrayList<>();
+        List<Workload> staying = new ArrayList<>();
+        for (PlainContainer container : engine.isPanal() ? panal : docker.containers()) {
+            boolean hasMoved = !engine.isPanal() && docker.hasLeft(container.project());
+            if (!hasMoved) {
+                List<Workload> side = projects.contains(container.project()) ? moving : staying;
+                side.add(Workload.ofContainer(container, hostname));
+            }
+        }
+        if (Swarms.isManager(engine)) {
+            Inventory swarm = Inventory.read(engine);
+            DockerService.all(swarm).stream()
+                    .filter(service -> !service.isStopped())
+                    .forEach(service -> staying.add(Workload.ofService(service, swarm, List.of())));
+        }
+        return new Neighbours(moving, staying);
+    }
+
+    /// Refuses the move while a service of Panal would run beside the projects' containers, or use their volumes.
+    void requireNoService(EngineClient engine, Set<String> projects, Findings findings) throws IOException {
+        Set<String> names = docker.volumes(projects);
+        for (JsonObject service :
+                Swarms.isManager(engine) ? engine.list(Operation.SERVICE_LIST) : List.<JsonObject>of()) {
+            if (projects.contains(DockerService.stackOf(service))
+                    || SwarmVolumes.named(service.tree("Spec")).stream().anyMatch(names::contains)) {
+                findings.refuse(
+                        "service " + service.text("Spec.Name"),
+                        "it has the project's name or volumes in Panal: remove it first; `panal stack rm` keeps the volumes");
+            }
+        }
+        for (JsonObject pin : pins) {
+            if (names.contains(pin.text("Name")) && !List.of("", hostname).contains(pin.text("Hostname"))) {
+                findings.refuse(
+                        "volume " + pin.text("Name"),
+                        "Panal has it on %s: bring it here with `panal volume move`, or remove it"
+                                .formatted(pin.text("Hostname")));
+            }
+        }
+    }
+}

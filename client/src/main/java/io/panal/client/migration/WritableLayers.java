@@ -1,0 +1,182 @@
+package io.panal.client.migration;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Copies the files that containers have outside their mounts, such as the configs that compose writes.
+///
+/// An engine opens a container's files only while it has the container's volumes. So the files wait in a staging
+/// container of Panal, which has no volumes and never starts, while the volumes change sides.
+record WritableLayers(Swarms swarms) {
+    private static final int ADDED = 1;
+    private static final int DELETED = 2;
+    private static final int NAMED_PATHS_MAX = 5;
+    private static final int TAR_BLOCK_BYTES = 512;
+    private static final int TAR_TYPE_OFFSET = 156;
+    private static final int TAR_MAGIC_OFFSET = 257;
+    private static final char TAR_DIRECTORY = '5';
+    private static final String NOT_COPIED = "/(dev|proc|sys)(/.*)?|.*/__pycache__(/.*)?|(/usr)?/sbin/docker-init";
+
+    /// Lists how a container differs from its image.
+    ///
+    /// @param written the changed files, and the roots of added trees
+    record Changes(List<String> written, List<String> deleted) {
+        /// Returns the written paths outside the directories for temporary files.
+        List<String> lasting() {
+            return written.stream()
+                    .filter(path -> !path.matches("(/var)?/(run|tmp|cache)(/.*)?"))
+                    .toList();
+        }
+    }
+
+    static Changes readChanges(EngineClient engine, PlainContainer container) throws IOException {
+        List<JsonObject> changes = engine.list(RequestPath.of(Operation.CONTAINER_CHANGES, container.id()));
+        List<Path> mounts = new ArrayList<>();
+        container.mounts().forEach(mount -> mounts.add(Path.of(mount.text("Destination"))));
+        container.json().strings("HostConfig.Tmpfs").keySet().forEach(target -> mounts.add(Path.of(target)));
+        // Most images have links at /var/run, /bin and /lib, and the changes name a mount point by its real path.
+        for (Path mount : List.copyOf(mounts)) {
+            mounts.add(Path.of(mount.toString()
+                    .replaceFirst("^/var/run\\b", "/run")
+                    .replaceFirst("^/(s?bin|lib|lib64)/", "/usr/$1/")));
+        }
+        Set<String> parents =
+                changes.stream().map(change -> parentOf(change.text("Path"))).collect(Collectors.toSet());
+        Set<String> written = new HashSet<>();
+        List<String> deleted = new ArrayList<>();
+        for (JsonObject change : changes) {
+            String path = change.text("Path");
+            boolean touchesMount = mounts.stream()
+                    .anyMatch(mount -> (mount + "/").startsWith(path + "/") || path.startsWith(mount + "/"));
+            if (touchesMount || path.matches(NOT_COPIED)) {
+                continue;
+            }
+            if (change.number("Kind") == DELETED) {
+                deleted.add(path);
+            } else if (change.number("Kind") == ADDED || !parents.contains(path)) {
+                written.add(path);
+            }
+        }
+        return new Changes(
+                written.stream()
+                        .filter(path -> !written.contains(parentOf(path)))
+                        .sorted()
+                        .toList(),
+                deleted);
+    }
+
+    private static String parentOf(String path) {
+        return path.substring(0, Math.max(1, path.lastIndexOf('/')));
+    }
+
+    static String summarize(List<String> paths) {
+        return paths.stream().limit(NAMED_PATHS_MAX).collect(Collectors.joining(", "))
+                + (paths.size() > NAMED_PATHS_MAX ? " and %d more".formatted(paths.size() - NAMED_PATHS_MAX) : "");
+    }
+
+    private static String stagingName(ContainerPlan plan) {
+        return "panal-staging-%.12s".formatted(plan.original().id());
+    }
+
+    /// Creates the staging container, which also shows whether Panal accepts the container's settings.
+    void createStaging(ContainerPlan plan) throws IOException {
+        if (!hasStaging(plan)) {
+            swarms.panal()
+                    .post(
+                            RequestPath.of(Operation.CONTAINER_CREATE).with("name", stagingName(plan)),
+                            plan.detachedRequest().map());
+        }
+    }
+
+    boolean hasStaging(ContainerPlan plan) throws IOException {
+        return Inventory.find(swarms.panal(), Operation.CONTAINER_INSPECT, stagingName(plan))
+                .isPresent();
+    }
+
+    /// Copies the files from Docker's stopped container, before its volumes leave.
+    void save(ContainerPlan plan) throws IOException {
+        copy(plan, swarms.docker(), plan.original().id(), stagingName(plan));
+    }
+
+    /// Copies the files into Panal's container, before its first start.
+    void restore(ContainerPlan plan) throws IOException {
+        copy(plan, swarms.panal(), stagingName(plan), plan.original().name());
+    }
+
+    private void copy(ContainerPlan plan, EngineClient engine, String source, String target) throws IOException {
+        List<String> written = readChanges(swarms.docker(), plan.original()).written();
+        Set<String> directories = new TreeSet<>();
+        for (String path : written) {
+            for (String parent = parentOf(path); !parent.equals("/"); parent = parentOf(parent)) {
+                directories.add(parent);
+            }
+        }
+        for (String path : Stream.concat(directories.stream(), written.stream()).toList()) {
+            InputStream archive;
+            try {
+                archive = engine.stream(
+                        RequestPath.of(Operation.CONTAINER_COPY_FROM, source).with("path", path));
+            } catch (RefusedException refused) {
+                // An archive cannot hold a socket, so the staging container lacks it.
+                if (refused.isNotFound() && engine.isPanal()) {
+                    continue;
+                }
+                throw refused;
+            }
+            try (archive) {
+                RequestPath upload =
+                        RequestPath.of(Operation.CONTAINER_COPY_TO, target).with("path", parentOf(path));
+                swarms.panal().stream(
+                                upload,
+                                ImageCopies.TAR,
+                                directories.contains(path) ? truncateAfterRoot(archive) : archive,
+                                -1)
+                        .close();
+            }
+        }
+    }
+
+    /// Cuts a directory's tar archive after its first entry, which has the directory's owner and mode.
+    private static InputStream truncateAfterRoot(InputStream archive) throws IOException {
+        var head = new ByteArrayOutputStream();
+        String block;
+        // Extended headers may come first.
+        do {
+            byte[] bytes = archive.readNBytes(TAR_BLOCK_BYTES);
+            head.writeBytes(bytes);
+            block = new String(bytes, StandardCharsets.ISO_8859_1);
+        } while (!block.isEmpty()
+                && !(block.startsWith("ustar", TAR_MAGIC_OFFSET) && block.charAt(TAR_TYPE_OFFSET) == TAR_DIRECTORY));
+        head.writeBytes(new byte[2 * TAR_BLOCK_BYTES]);
+        return new ByteArrayInputStream(head.toByteArray());
+    }
+
+    /// Removes the staging containers of these projects, also those that a killed command has left.
+    void removeStaging(Set<String> projects) throws IOException {
+        RequestPath path =
+                RequestPath.of(Operation.CONTAINER_LIST).with("all", true).filter("label", Inventory.TEMPORARY);
+        for (JsonObject container : swarms.panal().list(path)) {
+            if (projects.contains(container.strings("Labels").getOrDefault(Inventory.TEMPORARY, ""))) {
+                swarms.panal()
+                        .delete(RequestPath.of(Operation.CONTAINER_REMOVE, container.text("Id"))
+                                .with("v", true));
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+#!/bin/bash
+# Starts the compose project `shop` in Docker. The override file has what a stack could not run.
+set -euo pipefail
+mkdir -p www
+echo bound >www/index.html
+printf 'FROM %s/busybox\nRUN echo built >/version\n' "$REGISTRY" | DOCKER_BUILDKIT=0 docker build -q -t shop-web -
+cat >compose.yaml <<END
+name: shop
+services:
+  db:
+    image: $REGISTRY/library/postgres:15
+    restart: always
+    environment: {POSTGRES_PASSWORD: secret}
+    volumes: ["db:/var/lib/postgresql/data"]
+    networks: {default: {aliases: [database]}}
+    healthcheck: {test: pg_isready -h 127.0.0.1, interval: 2s, start_period: 2m, start_interval: 1s}
+volumes: {db: {}}
+END
+cat >compose.override.yaml <<'END'
+services:
+  web:
+    image: shop-web
+    container_name: front
+    command: sh -c 'echo | nc database 5432 && exec httpd -f -h /www'
+    init: true
+    depends_on: {db: {condition: service_healthy}}
+    environment: {PASSWORD: 'pa$$word "{{.Node.ID}}"'}
+    ports: ["8080:80", "127.0.0.1::81"]
+    volumes: ["./www:/www:ro", /uploads, "./www/index.html:/settings/page:ro", "disk:/disk"]
+    configs: [{source: inline, target: /settings/inline}]
+  sidecar:
+    image: shop-web
+    command: sleep 100000
+    stop_signal: SIGKILL
+    read_only: true
+    network_mode: service:web
+    volumes_from: [web]
+  seed:
+    image: shop-web
+    command: sh -c 'echo seeded >>/www/seeds'
+    volumes: ["./www:/www"]
+configs: {inline: {content: from-the-file}}
+volumes: {disk: {driver_opts: {type: none, o: bind, device: /root/www}}}
+END
+docker compose up -d --quiet-pull
+docker wait shop-seed-1
+docker exec front sh -c 'mkdir /state; echo unmounted >/state/file; chown -R 70:71 /state; chmod 640 /state/file'
