@@ -32,6 +32,9 @@ import java.util.stream.Collectors;
 final class TaskAttachments {
     static final KernelSettings.Setting FORWARDING = new KernelSettings.Setting("ipv4/ip_forward", "1");
 
+    /// The kernel's default for [KernelSettings#HALF_CLOSED_TIMEOUT], in seconds.
+    private static final String DEFAULT_HALF_CLOSED_TIMEOUT = "60";
+
     private final Dataplane.Place place;
     private final Devices devices;
     private final LocalTasks tasks;
@@ -64,6 +67,18 @@ final class TaskAttachments {
         /// Enables IPv4 forwarding on this host.
         void enableForwarding(Deviations findings) throws IOException {
             settings.match(List.of(FORWARDING), true, findings);
+        }
+
+        /// Makes the host's conntrack keep half-closed connections as long as a task's does.
+        ///
+        /// The setting applies to the whole host, so a value that its administrator has chosen stays.
+        void extendHalfClosedTimeout() throws IOException {
+            KernelSettings.Setting timeout = KernelSettings.HALF_CLOSED_TIMEOUT;
+            boolean translatesAddresses =
+                    gateway.isCreated() || !bridges.desired().isEmpty();
+            if (translatesAddresses && settings.read(timeout.name()).equals(Optional.of(DEFAULT_HALF_CLOSED_TIMEOUT))) {
+                settings.change(List.of(timeout));
+            }
         }
     }
 
@@ -139,6 +154,8 @@ final class TaskAttachments {
         if (mayReplaceTable()) {
             Set<HostPortKey> opened = devices.ports().match(state, tasks.readyPlans(), tasks.preparing(), found);
             tasks.published(opened, devices.ports()::servers, hostConnections());
+            // After a boot, the setting exists only once the first rules have loaded conntrack.
+            devices.extendHalfClosedTimeout();
             if (state.isEmpty()) {
                 devices.filters().clear();
             }

@@ -19,6 +19,10 @@ import java.util.stream.Collectors;
 ///
 /// Original values are stored in a file, so that this or a later daemon can restore them.
 public final class KernelSettings {
+    /// The seconds for which conntrack keeps the address translation of a silent, half-closed connection.
+    public static final Setting HALF_CLOSED_TIMEOUT =
+            new Setting("netfilter/nf_conntrack_tcp_timeout_close_wait", "900");
+
     private static final Path ROOT = Path.of("/proc/sys/net");
 
     private final NetworkNamespace host;
@@ -47,8 +51,13 @@ public final class KernelSettings {
     /// Reads a setting of the host; empty if this kernel lacks it.
     public Optional<String> read(String name) throws IOException {
         Path file = ROOT.resolve(name);
-        return host.enter(
-                () -> Files.exists(file) ? Optional.of(Files.readString(file).strip()) : Optional.<String>empty());
+        return host.enter(() -> Files.exists(file) ? Optional.of(readValue(file)) : Optional.<String>empty());
+    }
+
+    /// Reads a setting's file. `Files.readString` would return only the first digit, because it begins by reading
+    /// one byte, and the kernel ends the file after the first read.
+    private static String readValue(Path file) throws IOException {
+        return String.join("\n", Files.readAllLines(file)).strip();
     }
 
     /// Writes settings that disappear with their interface, and therefore need not be restored.
@@ -64,7 +73,7 @@ public final class KernelSettings {
         host.enter(() -> {
             for (Setting setting : settings) {
                 Path file = ROOT.resolve(setting.name());
-                String found = Files.exists(file) ? Files.readString(file).strip() : setting.value();
+                String found = Files.exists(file) ? readValue(file) : setting.value();
                 if (!found.equals(setting.value())) {
                     String line = setting.name() + " " + found + "\n";
                     Files.writeString(saved, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);

@@ -120,7 +120,7 @@ public final class TaskNamespace implements Closeable {
                     new KernelSettings.Setting("netfilter/nf_conntrack_tcp_timeout_time_wait", "10"),
                     // A client that has closed its sending side may wait long for its answer. After the usual minute
                     // or two the kernel would forget the virtual address of that connection.
-                    new KernelSettings.Setting("netfilter/nf_conntrack_tcp_timeout_close_wait", "900"),
+                    KernelSettings.HALF_CLOSED_TIMEOUT,
                     new KernelSettings.Setting("netfilter/nf_conntrack_tcp_timeout_fin_wait", "900"),
                     new KernelSettings.Setting("ipv4/ip_unprivileged_port_start", "0"),
                     new KernelSettings.Setting("ipv4/ping_group_range", "0 2147483647")));
