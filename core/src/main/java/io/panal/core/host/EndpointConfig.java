@@ -48,6 +48,17 @@ public record EndpointConfig(
             @JsonProperty("IPv6Address") String ipv6Address,
             @JsonProperty("LinkLocalIPs") List<String> linkLocalIps) {}
 
+    /// Whether nothing is chosen. The docker client sends an empty `IPAMConfig` then.
+    public boolean hasNoSettings() {
+        boolean hasNoAddresses = ipamConfig.stream().allMatch(new Addresses("", "", List.of())::equals);
+        return hasNoAddresses && withoutAddresses().equals(USUAL);
+    }
+
+    /// Returns the same settings without chosen IP addresses.
+    public EndpointConfig withoutAddresses() {
+        return new EndpointConfig(Optional.empty(), links, aliases, macAddress, ipAddress, driverOpts, gwPriority);
+    }
+
     /// The same settings with this MAC address.
     public EndpointConfig reachedBy(String mac) {
         return new EndpointConfig(ipamConfig, links, aliases, mac, ipAddress, driverOpts, gwPriority);

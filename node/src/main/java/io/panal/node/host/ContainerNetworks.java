@@ -92,6 +92,9 @@ public final class ContainerNetworks {
     ///   apply
     Optional<NamesPlan> attach(Container container, List<String> linked) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
+        if (!container.state().isRunning()) {
+            refuseWithoutComposeNetwork(details);
+        }
         List<EndpointSettings> endpoints = details.endpoints();
         for (EndpointSettings endpoint : dataplane.isEmpty() ? endpoints : List.<EndpointSettings>of()) {
             if (here(endpoint.network()).isEmpty()) {
@@ -118,6 +121,25 @@ public final class ContainerNetworks {
         }
         boolean named = endpoints.stream().anyMatch(each -> !each.network().equals(LocalNetwork.DEFAULT));
         return Optional.of(named ? resolving(names, sandbox) : listed(names, sandbox));
+    }
+
+    /// Refuses to start a container that an interrupted compose has left without its network and its aliases.
+    ///
+    /// Docker refuses each container whose network mode names a removed network, even if it has joined another.
+    private void refuseWithoutComposeNetwork(ContainerDetails details) throws IOException {
+        boolean isOfCompose =
+                details.isOnBridges() && details.config().labels().containsKey("com.docker.compose.config-hash");
+        boolean hasLeftNetwork = !details.networks().containsKey(details.network());
+        boolean hasNoAlias = details.networks().values().stream()
+                .allMatch(settings -> settings.aliases().isEmpty());
+        if (isOfCompose
+                && hasLeftNetwork
+                && hasNoAlias
+                && joined(details.network()).isEmpty()) {
+            throw ContainersException.missing(
+                    "network %s not found: recreate the container with `docker compose up --force-recreate`"
+                            .formatted(details.network()));
+        }
     }
 
     /// Tells the data plane what runs in a container's network.

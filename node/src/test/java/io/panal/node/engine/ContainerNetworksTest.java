@@ -55,6 +55,51 @@ class ContainerNetworksTest extends OnOneEngine {
         host.docker.run("rm", "on-br1");
     }
 
+    @Test
+    void aContainerThatComposeLeftWithoutItsNetworkDoesNotStart() throws Exception {
+        host.docker.run("network", "create", "renamed");
+        host.docker.run(
+                "create",
+                "--name=stranded",
+                "--label=com.docker.compose.config-hash=1",
+                "--network=renamed",
+                "busybox",
+                "true");
+        host.docker.run("network", "disconnect", "renamed", "stranded");
+        host.docker.run("network", "rm", "renamed");
+
+        assertThat(host.docker.run("start", "stranded").err())
+                .contains("network renamed not found", "--force-recreate");
+        host.docker.run("rm", "stranded");
+    }
+
+    /// The steps are those of compose 5.5.1, which connects without any settings. The subnet changes too.
+    @ParameterizedTest(name = "name {0}, key {1}: {2}")
+    @CsvSource({"two, back, [db sql]", "one, back, [db sql]", "two, front, none"})
+    void aContainerKeepsItsAliasesWhenComposeReplacesItsNetwork(String name, String key, String aliases)
+            throws Exception {
+        String project = "--label=com.docker.compose.project=shop";
+        host.docker.run(
+                "network",
+                "create",
+                project,
+                "--label=com.docker.compose.network=back",
+                "--subnet=10.79.0.0/24",
+                "one");
+        host.docker.run("create", "--name=shop-db-1", "--network=name=one,alias=db,alias=sql,ip=10.79.0.9", "busybox");
+
+        host.docker.run("network", "disconnect", "one", "shop-db-1");
+        host.docker.run("network", "rm", "one");
+        host.docker.run("network", "create", project, "--label=com.docker.compose.network=" + key, name);
+        host.docker.run("network", "connect", name, "shop-db-1");
+
+        String format = "{{range .NetworkSettings.Networks}}{{or .Aliases `none`}}{{end}}";
+        String found = host.docker.run("inspect", "-f", format, "shop-db-1").out();
+        host.docker.run("rm", "shop-db-1");
+        host.docker.run("network", "rm", name);
+        assertThat(found.strip()).isEqualTo(aliases);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"--force=true", "--force=false"})
     void aStoppedContainerLeavesANetworkThatIsGoneAndStartsAgain(String force) throws Exception {

@@ -111,6 +111,17 @@ public final class AttachedNetworks {
         return known.orElse(text);
     }
 
+    /// Finds a network of this host or of the swarm by its name; empty unless compose has created it.
+    Optional<ComposeEndpoints.Network> findComposeNetwork(String name) throws IOException {
+        Optional<LocalNetwork> local = networks.here(name);
+        if (local.isPresent()) {
+            return ComposeEndpoints.Network.of(local.get().id(), local.get().labels());
+        }
+        return view().flatMap(state -> Lookup.networkCalled(state, name))
+                .flatMap(network -> ComposeEndpoints.Network.of(
+                        network.id().value(), network.spec().labels()));
+    }
+
     private Optional<String> shared(String text) {
         return view().flatMap(state -> Lookup.networkCalled(state, text))
                 .filter(network -> !network.isPredefined())

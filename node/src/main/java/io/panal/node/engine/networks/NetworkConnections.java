@@ -9,6 +9,7 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.network.local.EndpointOptions;
+import io.panal.network.local.InvalidNetworkException;
 import io.panal.network.local.LocalNetwork;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ConnectEvents;
@@ -31,6 +32,7 @@ public final class NetworkConnections {
     private final ContainerStarts starts;
     private final ContainerWatch watch;
     private final AttachedNetworks attached;
+    private final ComposeEndpoints composeEndpoints = new ComposeEndpoints();
 
     public NetworkConnections(ContainerServices host, ContainerStarts starts, AttachedNetworks attached) {
         this.attached = attached;
@@ -62,7 +64,9 @@ public final class NetworkConnections {
                     "container cannot be connected to multiple networks with one of the networks in private (none) mode");
         }
         String network = attached.required(name);
-        EndpointConfig settings = body.endpointConfig().orElse(EndpointConfig.USUAL);
+        EndpointConfig requested = body.endpointConfig().orElse(EndpointConfig.USUAL);
+        EndpointConfig settings =
+                requested.hasNoSettings() ? findInheritedSettings(id, network).orElse(requested) : requested;
         UnsupportedCombinations.refuseMac(settings.macAddress());
         var _ = EndpointOptions.of(settings.driverOpts());
         change(id, (container, details) -> {
@@ -80,6 +84,23 @@ public final class NetworkConnections {
         });
         networks.joined(network).ifPresent(joined -> watch.publishNetwork(joined, "connect", id));
         JsonBodies.empty(call, 200);
+    }
+
+    /// Returns the container's settings on the network that compose has replaced by this one.
+    private Optional<EndpointConfig> findInheritedSettings(String id, String network) throws IOException {
+        Optional<EndpointConfig> previous = attached.findComposeNetwork(network)
+                .flatMap(replacement -> composeEndpoints.findPrevious(id, replacement));
+        Optional<LocalNetwork> local = networks.here(network);
+        if (previous.isEmpty() || local.isEmpty()) {
+            return previous;
+        }
+        try {
+            new EndpointSettings(network, previous.get()).addresses().check(local.get());
+            return previous;
+        } catch (InvalidNetworkException _) {
+            // The subnet has changed. Compose connects even a container that it recreates with a new address.
+            return previous.map(EndpointConfig::withoutAddresses);
+        }
     }
 
     private static void refuseHost(String network) throws HttpRefusal {
@@ -130,13 +151,16 @@ public final class NetworkConnections {
         // A stopped container keeps the name of a network that has been removed.
         String network = ContainerDetails.of(found).networks().containsKey(name) ? name : attached.required(name);
         Optional<ConnectEvents.Joined> joined = networks.joined(network);
+        Optional<ComposeEndpoints.Network> composeNetwork = attached.findComposeNetwork(network);
         change(id, (container, details) -> {
-            if (!details.networks().containsKey(network)) {
+            EndpointConfig settings = details.networks().get(network);
+            if (settings == null) {
                 throw new HttpRefusal(
                         500,
                         "container %s is not connected to %snetwork %s"
                                 .formatted(id, container.state().isRunning() ? "" : "the ", network));
             }
+            composeNetwork.ifPresent(previous -> composeEndpoints.remember(id, previous, settings));
             return details.disconnected(network);
         });
         joined.ifPresent(connection -> watch.publishNetwork(connection, "disconnect", id));
