@@ -150,6 +150,8 @@ final class HaproxyProcess {
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectError(files.messages().toFile());
         builder.environment().keySet().retainAll(List.of("PATH"));
+        // By default, glibc returns a few free buffers to the kernel at once, and the next requests fault them in.
+        builder.environment().put("MALLOC_TRIM_THRESHOLD_", "16777216");
         Process started = builder.start();
         startAppender(started.toHandle());
         started.getInputStream().close();

@@ -49,6 +49,7 @@ abstract class HaproxyHarness {
     Optional<NetworkOrders.Counted> counted = Optional.empty();
     Map<String, String> settings = Map.of();
     TraefikFiles traefikFiles = TraefikFiles.NONE;
+    List<String> taskAddresses = List.of("127.0.0.1");
     List<String> nodes = List.of();
     /// The services whose last task is being replaced.
     Set<String> replaced = Set.of();
@@ -120,14 +121,16 @@ abstract class HaproxyHarness {
     void serve(List<ServiceSpec> specs) throws Exception {
         RouteResolver resolver = RouteResolver.among(
                 specs, new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")), traefikFiles);
-        var task = new NetworkOrders.Backend("task", "127.0.0.1", List.of());
+        List<NetworkOrders.Backend> tasks = taskAddresses.stream()
+                .map(address -> new NetworkOrders.Backend("task", address, List.of()))
+                .toList();
         List<NetworkOrders.Balanced> balanced = specs.stream()
                 .map(spec -> new NetworkOrders.Balanced(
                         new Id<>(spec.name()),
                         spec.name(),
                         List.of(),
                         "",
-                        replaced.contains(spec.name()) ? List.of() : List.of(task),
+                        replaced.contains(spec.name()) ? List.of() : tasks,
                         List.of(),
                         resolver.resolve(spec, users).routes(),
                         List.of(1, 8080),

@@ -2,15 +2,20 @@ package io.panal.proxy.haproxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.panal.kernel.testing.RequiresRoot;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Sends the same requests to one application through real Traefik and through a route, with `compare.js`.
@@ -46,6 +51,40 @@ class TraefikComparisonTest extends HaproxyHarness {
     @AfterAll
     static void stopTraefik() {
         traefik.destroyForcibly();
+    }
+
+    /// A client of NTLM reuses connections to tasks as all clients of a busy node do, and needs no load for that.
+    @ParameterizedTest(name = "{0} to {1}")
+    @CsvSource({
+        "GET, 127.0.0.1, true",
+        "HEAD, 127.0.0.1, true",
+        "POST, 127.0.0.1, false",
+        "GET, 127.0.0.1 127.0.0.3, false"
+    })
+    void aReadThatMeetsAClosingConnectionIsRepeatedUnlessItCouldReachAnotherTask(
+            String method, String addresses, boolean isRepeated) throws Exception {
+        var deliveries = new AtomicInteger();
+        HttpServer application = HttpServer.create(new InetSocketAddress(0), 0, "/", exchange -> {
+            if (deliveries.incrementAndGet() != 2) {
+                exchange.sendResponseHeaders(204, -1);
+            }
+            exchange.close();
+        });
+        application.start();
+        try {
+            taskAddresses = List.of(addresses.split(" ", -1));
+            serve("a.test:" + application.getAddress().getPort());
+
+            String responses = run("""
+                    printf '%%s / HTTP/1.1\\nHost: a.test\\n%%s\\n\\n' GET 'Authorization: NTLM a' %s 'Connection: close' |
+                        openssl s_client -quiet -crlf -servername a.test 127.0.0.1:443 2>/dev/null | grep -c ' 204 '
+                    """.formatted(method));
+
+            assertThat(responses).isEqualTo(isRepeated ? "2" : "1");
+            assertThat(deliveries).hasValue(isRepeated ? 3 : 2);
+        } finally {
+            application.stop(0);
+        }
     }
 
     @Test
