@@ -207,6 +207,19 @@ class ScalingTest {
         assertThat(cluster.service(web).spec()).isEqualTo(usual("web:1").withScaledCount(5));
     }
 
+    @ParameterizedTest
+    @CsvSource({"60, 3", "0, 0"})
+    void theStockClientLearnsThatZeroReplicasStopNeitherARunningNorASleepingService(int requests, int tasks) {
+        create();
+        load(requests, 70);
+        var update = new Command.UpdateService(web, version(), usual("web:1").withScaledCount(0), false, "");
+
+        Response response = cluster.ask(update.withDeployment(new Deployment("run", List.of(), List.of(), false)));
+
+        assertThat(response).asString().contains("does not stop it: `docker service scale web=0`");
+        assertThat(count()).isEqualTo(tasks);
+    }
+
     @Test
     void aLoadBeyondTheMaximumIsAProblemWhileItLasts() {
         create();

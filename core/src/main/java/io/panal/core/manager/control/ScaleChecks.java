@@ -135,27 +135,40 @@ final class ScaleChecks {
     }
 
     /// A stack's file without `replicas` arrives with 1.
-    static Optional<String> warning(Service previous, ServiceSpec asked, Service stored) {
-        if (asked.replicas() == previous.spec().replicas()) {
-            if (previous.isAsleep() && asked.scalePolicy().isEmpty()) {
+    static Optional<String> warning(Service previous, Command.UpdateService update, Service stored) {
+        ServiceSpec requested = update.spec();
+        // Panal's client lists a deployment's services, and warns before it changes anything.
+        boolean isStockDeployment = update.deployment()
+                .filter(deployment -> !deployment.id().isEmpty() && !deployment.isListed())
+                .isPresent();
+        if (isStockDeployment
+                && requested.scalePolicy().isPresent()
+                && requested.replicas() == 0
+                && !stored.isStopped()) {
+            return Optional.of(
+                    "service %1$s scales by load, so `replicas: 0` does not stop it: `docker service scale %1$s=0` does"
+                            .formatted(requested.name()));
+        }
+        if (requested.replicas() == previous.spec().replicas()) {
+            if (previous.isAsleep() && requested.scalePolicy().isEmpty()) {
                 return Optional.of(
                         "service %1$s was asleep, and no request wakes it now: `docker service scale %1$s=1` starts it"
-                                .formatted(asked.name()));
+                                .formatted(requested.name()));
             }
             return Optional.empty();
         }
-        boolean isUnnamed = asked.replicas() == 1
+        boolean isUnnamed = requested.replicas() == 1
                 && stored.deployment()
                         .filter(deployment -> !deployment.id().isEmpty())
                         .isPresent();
-        return asked.replicas() == stored.spec().replicas() || isUnnamed
+        return requested.replicas() == stored.spec().replicas() || isUnnamed
                 ? Optional.empty()
                 : Optional.of(
                         "service %s scales by load, so its count is %d and not %d: the labels %s and %s set its limits"
                                 .formatted(
-                                        asked.name(),
+                                        requested.name(),
                                         stored.spec().replicas(),
-                                        asked.replicas(),
+                                        requested.replicas(),
                                         Label.SCALE_MIN,
                                         Label.SCALE_MAX));
     }

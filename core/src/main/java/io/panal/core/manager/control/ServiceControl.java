@@ -153,7 +153,7 @@ final class ServiceControl {
                 ? new Response.Done(
                         id,
                         version,
-                        Stream.concat(warnings.stream(), ScaleChecks.warning(service, spec, next).stream())
+                        Stream.concat(warnings.stream(), ScaleChecks.warning(service, command, next).stream())
                                 .toList())
                 : response;
     }
