@@ -46,23 +46,28 @@ final class EarlyRefusals {
                 mode(spec, service, refusals);
             }
         }
-        target.pins().forEach(pin -> pin(pin, present, refusals));
+        target.pins().forEach(pin -> pin(pin, present, target, refusals));
         return refusals;
     }
 
     /// A deployment from another node would start the service there, without the data that it has written.
-    private static void pin(StackPlan.Pin pin, CurrentStack present, List<String> refusals) {
+    private static void pin(StackPlan.Pin pin, CurrentStack present, TargetStack target, List<String> refusals) {
+        List<String> desired = target.services().stream()
+                .filter(spec -> spec.text("Name").equals(pin.service()))
+                .flatMap(spec -> spec.texts("TaskTemplate.Placement.Constraints").stream())
+                .toList();
         JsonObject task = present.services()
                 .getOrDefault(pin.service(), JsonObject.empty())
                 .tree("Spec.TaskTemplate");
         Optional<String> previous = task.texts("Placement.Constraints").stream()
-                .filter(constraint -> constraint.startsWith("node.id==") && !constraint.equals(pin.constraint()))
+                .filter(constraint -> constraint.startsWith("node.id==") && !desired.contains(constraint))
                 .findFirst();
         for (JsonObject mount : task.trees("ContainerSpec.Mounts")) {
             if (previous.isPresent()
                     && mount.text("Type").equals("bind")
                     && pin.data().equals(Optional.of(mount.text("Target")))) {
-                refusals.add(("%s: service %s has its data in %s on another node (%s): deploy on that node; or remove"
+                refusals.add(("%s: service %s has its data in %s on another node (%s): deploy on that node, with"
+                                + " constraints that allow it; or remove"
                                 + " the service with `panal service rm %2$s`, copy the data here, and deploy again")
                         .formatted(pin.place(), pin.service(), mount.text("Source"), previous.get()));
             }

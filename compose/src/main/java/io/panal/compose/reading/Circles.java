@@ -1,6 +1,7 @@
 package io.panal.compose.reading;
 
 import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Place;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -9,9 +10,15 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 
 /// Finds services and jobs that wait for each other.
+///
+/// Docker's swarm ignores `depends_on`, so it deploys such a cycle. A project that has only the plain dependencies
+/// that Docker reads therefore gets a warning and loses them. Any other project with a cycle is refused.
 final class Circles {
+    private final Mapping project;
     private final Mapping services;
     private final Findings findings;
+    private final boolean isPlain;
+    private boolean hasCycle;
 
     /// Services that were already checked.
     private final SequencedSet<String> free = new LinkedHashSet<>();
@@ -22,14 +29,32 @@ final class Circles {
         all.putAll(project.below("services").entries());
         this.services = new Mapping(project.place(), all);
         this.findings = findings;
+        this.project = project;
+        this.isPlain = project.below("jobs").entries().isEmpty()
+                && all.keySet().stream().map(services::below).allMatch(Circles::hasOnlyPlainDependencies);
     }
 
-    void check() {
+    private static boolean hasOnlyPlainDependencies(Mapping service) {
+        Mapping dependencies = service.below("depends_on");
+        return dependencies.entries().keySet().stream()
+                .flatMap(name -> dependencies.below(name).text("condition").stream())
+                .allMatch("service_started"::equals);
+    }
+
+    /// Reports the cycles, and returns the project, without its dependencies if plain ones form a cycle.
+    Mapping resolve() {
         for (String name : services.entries().keySet()) {
             if (!free.contains(name)) {
                 follow(name);
             }
         }
+        if (!hasCycle || !isPlain) {
+            return project;
+        }
+        SequencedMap<String, Mapping.Entry> independent = new LinkedHashMap<>(services.entries());
+        independent.replaceAll((name, entry) ->
+                new Mapping.Entry(entry.place(), services.below(name).without("depends_on")));
+        return project.plus("services", new Mapping(project.below("services").place(), independent));
     }
 
     /// Follows the dependencies of a service. Uses a loop instead of recursion, because chains may be long.
@@ -60,10 +85,15 @@ final class Circles {
         List<String> circle = new ArrayList<>(
                 path.stream().dropWhile(each -> !each.equals(first)).toList());
         circle.add(first);
-        findings.problem(
-                services.below(first).place(),
-                Trail.of("services", first, "depends_on"),
-                "services wait for each other: " + String.join(" -> ", circle));
+        hasCycle = true;
+        Place place = services.below(first).place();
+        Trail trail = Trail.of("services", first, "depends_on");
+        String message = "services wait for each other: " + String.join(" -> ", circle);
+        if (isPlain) {
+            findings.remark(place, trail, message + "; so all services start at once, as in Docker's swarm");
+        } else {
+            findings.problem(place, trail, message);
+        }
     }
 
     private List<String> others(String name) {

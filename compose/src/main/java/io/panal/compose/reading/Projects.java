@@ -98,7 +98,7 @@ public final class Projects {
         }
         Mapping project = ordered(new ImpliedParts(name).written(profiles.applied(model)), Scalar.quoted(start, name));
         new ReferenceChecks(project, model, findings).check();
-        new Circles(project, findings).check();
+        project = new Circles(project, findings).resolve();
         new Contradictions(project, findings).check();
         SequencedMap<String, String> environment =
                 named.extendedBy(models.includedVariables()).environment();

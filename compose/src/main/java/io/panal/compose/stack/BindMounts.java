@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 ///
 /// An absolute source is a path of whichever node runs the task. A relative one is a path of the client's host: its
 /// files are copied to the nodes, or the service is pinned to the node that has them, or the mount is refused.
+/// If the service's constraints exclude that node, the source is a path of the other nodes, as in Docker.
 final class BindMounts {
 
     private final String name;
@@ -49,7 +50,8 @@ final class BindMounts {
             mount.refuse("source", "%s does not exist: create it, or correct the path".formatted(source(mount)));
         }
         boolean isCopied = copies.stream().anyMatch(copy -> copy.target().name().equals(target(mount)));
-        return isCopied ? Optional.empty() : Optional.of(bind(mount, creates(mount)));
+        boolean runsElsewhere = pin.isPresent() && pin.get().constraint().isEmpty();
+        return isCopied ? Optional.empty() : Optional.of(bind(mount, creates(mount) && !runsElsewhere));
     }
 
     private Mount ofEachNode(ProjectPart mount) {
@@ -136,6 +138,14 @@ final class BindMounts {
                 mount.remark("source", stays + ": the stack can be deployed only on a node that has this path");
             case Sharing.None(String reason) ->
                 mount.refuse("source", "%s, and %s: %s".formatted(stays, reason, otherwise));
+            case Sharing.With with
+            when !Constraint.allMatch(constraints(), with.node()) -> {
+                mount.remark(
+                        "source",
+                        "%s, and the service's constraints exclude node %s, so a node that lacks %s rejects the task: %s"
+                                .formatted(stays, with.node().hostname(), source(mount), obstacle.advice()));
+                recordPin(mount, Optional.empty());
+            }
             case Sharing.With with -> {
                 String node = with.node().hostname();
                 conflict(with)
@@ -144,15 +154,16 @@ final class BindMounts {
                                 "%s, and only node %s has it, but %s: %s".formatted(stays, node, reason, otherwise)));
                 String empty = project.client().exists(source(mount)) ? "" : "; it is new and starts empty";
                 mount.remark("source", "%s runs only on node %s: %s%s".formatted(name, node, stays, empty));
-                boolean hasData = writer(mount).isPresent();
-                if (pin.isEmpty() || hasData) {
-                    pin = Optional.of(new StackPlan.Pin(
-                            name,
-                            "node.id==" + with.node().id().value(),
-                            hasData ? Optional.of(target(mount)) : Optional.empty(),
-                            mount.place("source")));
-                }
+                recordPin(mount, Optional.of("node.id==" + with.node().id().value()));
             }
+        }
+    }
+
+    private void recordPin(ProjectPart mount, Optional<String> constraint) {
+        boolean hasData = writer(mount).isPresent();
+        if (pin.isEmpty() || hasData) {
+            pin = Optional.of(new StackPlan.Pin(
+                    name, constraint, hasData ? Optional.of(target(mount)) : Optional.empty(), mount.place("source")));
         }
     }
 
@@ -163,9 +174,6 @@ final class BindMounts {
         long most = deploy.part("placement").number("max_replicas_per_node").orElse(0L);
         long replicas =
                 deploy.number("replicas").or(() -> service.number("scale")).orElse(1L);
-        if (!Constraint.allMatch(constraints, with.node())) {
-            return Optional.of("the service's constraints exclude that node");
-        }
         if (most > 0 && replicas > most) {
             return Optional.of("`max_replicas_per_node` allows only %d of %d tasks there".formatted(most, replicas));
         }

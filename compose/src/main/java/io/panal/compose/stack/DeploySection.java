@@ -89,7 +89,7 @@ final class DeploySection {
         ProjectPart placement = service.part("deploy").part("placement");
         var _ = constraints(placement);
         List<String> constraints = new ArrayList<>(placement.texts("constraints"));
-        pin.map(StackPlan.Pin::constraint)
+        pin.flatMap(StackPlan.Pin::constraint)
                 .filter(rule -> !constraints.contains(rule))
                 .ifPresent(constraints::add);
         List<Preference> preferences = placement.parts("preferences").stream()

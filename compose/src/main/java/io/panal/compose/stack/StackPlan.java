@@ -61,9 +61,10 @@ public record StackPlan(
 
     /// A constraint that the plan has added to a service, because only one node has the source of a mount.
     ///
+    /// @param constraint empty if the service's constraints exclude that node, so that others must have the source
     /// @param data the mount's target, if a service writes to its source
     /// @param place the mount in the file
-    public record Pin(String service, String constraint, Optional<String> data, Place place) {}
+    public record Pin(String service, Optional<String> constraint, Optional<String> data, Place place) {}
 
     /// An object with `external: true`.
     ///

@@ -75,7 +75,8 @@ class BindMountsTest {
             true  | ./shared:/c:ro     | ``                     | services.b.volumes[0] can write there  | Configs
             false | ./data:/c          | ``                     | , and it is far: add               | node.id
             true  | ./data:/c          | deploy: {replicas: 3, placement: {constraints: [node.role==manager]}} | ["node.role==manager","node.id==m"] | empty
-            true  | ./data:/c          | deploy: {placement: {constraints: [node.role==worker]}}      | constraints exclude that node | node.id
+            true  | ./data:/c          | deploy: {placement: {constraints: [node.role==worker]}}      | rejects the task              | node.id
+            true  | ./data:/c          | deploy: {placement: {constraints: [node.role==worker]}}      | "Source":"/project/data"      | CreateMountpoint
             true  | ./data:/c          | deploy: {replicas: 2, placement: {max_replicas_per_node: 1}} | allows only 1 of 2 tasks      | node.id
             true  | ./data:/c          | deploy: {mode: global} | is global and also runs on             | node.id
             true  | ./data:/c          | deploy: {mode: global, placement: {constraints: [node.role==manager]}} | node.id==m | refused

@@ -231,6 +231,11 @@ class StackIT {
         Ran elsewhere = place.inside("manager-3", deploy);
         assertThat(elsewhere.status()).isEqualTo(1);
         assertThat(elsewhere.err()).contains("has its data in /root/shop/data on another node");
+
+        Ran excluded = place.inside(
+                "manager-2", deploy.replace("replicas: 2", "placement: {constraints: [node.role==worker]}"));
+        assertThat(excluded.status()).isEqualTo(1);
+        assertThat(excluded.err()).contains("has its data in /root/shop/data");
     }
 
     @Test
