@@ -2,6 +2,8 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.client.stack.StackEditing;
+import io.panal.client.stack.TypedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,9 +51,53 @@ class ReaderChoiceTest {
     }
 
     @Test
-    void aNewStackIsWarnedOnce() {
-        assertThat(deploy(0, "")).containsSubsequence("DB_PASSWORD", "--read-as docker", "Creating");
+    void aNewStackNeedsAChoiceOnce() {
+        assertThat(deploy(1, "")).contains("DB_PASSWORD", "--read-as docker").doesNotContain("word");
+        assertThat(client.changes()).isEmpty();
+
+        deploy(0, "--read-as compose");
+
         assertThat(deploy(0, "")).doesNotContain("--read-as");
+    }
+
+    @Test
+    void aNewStackReadsDotEnvWithAWarning() throws IOException {
+        write("compose.yaml", "services: {web: {image: web, environment: [A=$A]}}");
+        write(".env", "A=1");
+
+        assertThat(deploy(0, "")).containsSubsequence("does not read `.env`", "Creating");
+        assertThat(running()).contains("A=1");
+    }
+
+    @Test
+    void theFirstAmbiguousPasswordOfARunningStackNeedsAChoice() throws IOException {
+        write("web.env", "DB_PASSWORD=plain");
+        deploy(0, "");
+        write("web.env", VARIABLES);
+
+        assertThat(deploy(1, "")).contains("DB_PASSWORD", "nothing was changed");
+        assertThat(running()).contains("DB_PASSWORD=plain");
+    }
+
+    @Test
+    void aPasswordStaysIfOnlyAPartOfDotEnvWasExportedForDocker() throws IOException {
+        write("compose.yaml", "services: {web: {image: web, environment: [A=$A, 'PASSWORD=${B:-old}']}}");
+        write("exported.env", "A=1");
+        write(".env", "A=1\nB=new");
+        deploy(0, "--read-as docker --env-file " + directory.resolve("exported.env"));
+
+        assertThat(deploy(1, "")).contains("PASSWORD", "runs with such a value");
+        assertThat(running()).contains("PASSWORD=old");
+    }
+
+    @Test
+    void aPortThatDockerDroppedIsNotOpenedWithoutAChoice() throws IOException {
+        write("compose.yaml", "services: {web: {image: web, ports: ['53:53/udp']}}");
+        write("later.yaml", "services: {web: {ports: ['53:53']}}");
+        String later = "-f " + directory.resolve("later.yaml");
+        deploy(0, later + " --read-as docker");
+
+        assertThat(deploy(1, later)).contains("services.web.ports", "nothing was changed");
     }
 
     @Test
@@ -85,5 +131,48 @@ class ReaderChoiceTest {
 
         assertThat(deploy(1, "")).contains("services.web." + key.substring(0, key.indexOf(':')), "nothing was changed");
         assertThat(client.changes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"host", "bridge"})
+    void aServiceDoesNotLeaveItsOverlayForAModeThatDockerIgnored(String mode) throws IOException {
+        write("compose.yaml", "services: {web: {image: web, network_mode: %s}}".formatted(mode));
+        assertThat(deploy(0, "--read-as docker")).contains("Creating network shop_default");
+
+        assertThat(deploy(1, "")).contains("ignores `network_mode`", "nothing was changed");
+
+        deploy(0, "--read-as compose");
+        client.changes();
+        deploy(0, "");
+        assertThat(client.changes()).isEmpty();
+    }
+
+    @Test
+    void theDashboardsReviewNamesTheKeysThatDockerReadsDifferently() {
+        var file = new TypedFile("shop", "services: {web: {image: web, environment: {PIN: 0123, A: $A}}}", "A=1");
+
+        int status = client.run((_, session) -> {
+            StackEditing.Review review = new StackEditing(session).review(new StackEditing.Change(file, false, false));
+            assertThat(review.warnings())
+                    .extracting(TypedFile.Note::text)
+                    .singleElement()
+                    .asString()
+                    .startsWith("services.web.environment.PIN: `docker stack deploy` rewrites");
+            return 0;
+        });
+
+        assertThat(status).as(client::printed).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"depends_on: [vault]", "links: [vault]", "depends_on: [consul]"})
+    void servicesThatWaitForEachOtherRunAsInDocker(String key) {
+        String file = "services: {vault: {image: web, depends_on: [consul]}, consul: {image: web, %s}}";
+
+        assertThat(client.deploy(file.formatted(key))).as(client::printed).isZero();
+
+        assertThat(client.printed()).contains("wait for each other", "start at once");
+        assertThat(client.expect(0, "service ls --format {{.Replicas}}").lines())
+                .containsExactly("1/1", "1/1");
     }
 }

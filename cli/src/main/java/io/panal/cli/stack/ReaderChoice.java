@@ -27,13 +27,25 @@ import java.util.Set;
 /// Messages name keys and never values, which may be passwords.
 record ReaderChoice(Request request, FileSource disk, Session session) {
     private static final String REMEDY = "`--read-as docker` or `--read-as compose`";
+    private static final String KEEPS_VALUES =
+            "; the stack runs with such values, and keeps them unless you add `--read-as compose`";
+    private static final String CHOOSE = "Compose reads these keys differently, so nothing was changed: add"
+            + " `--read-as docker` if the files were written for `docker stack deploy`, or else `--read-as compose`";
 
     /// What the running services have, of the values in which two readings differ.
     private enum Evidence {
+        /// The services run with all of compose's values.
         ALL_OF_COMPOSE,
+        /// The services run with some of compose's values, and with none of Docker's.
+        SOME_OF_COMPOSE,
+        /// The services run with some of Docker's values, and with none of compose's.
         DOCKER,
-        CONFLICTING,
-        NONE
+        /// The services run with values of both readings.
+        BOTH,
+        /// No service runs with any of the values, as in a new stack.
+        NONE,
+        /// Services cannot show the difference: a reading cannot be planned, or both give the same specs.
+        NOT_COMPARABLE
     }
 
     /// Returns the reading that keeps the running values, and warns of differences.
@@ -59,56 +71,49 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
             if (keys.isEmpty()) {
                 continue;
             }
-            String difference = "%s: `docker stack deploy` %s".formatted(String.join(", ", keys), rule.description());
-            switch (running.isEmpty()
-                    ? Evidence.NONE
-                    : weigh(rule, plannedValues(chosen), plannedValues(docker), running)) {
-                case ALL_OF_COMPOSE -> {}
-                case NONE ->
-                    session.err().println(difference + "; Panal reads it as compose does: choose with " + REMEDY);
-                case CONFLICTING -> conflicts.add(difference);
-                case DOCKER -> {
-                    session.err()
-                            .println(
-                                    difference
-                                            + "; the stack runs with such values, and keeps them unless you add `--read-as compose`");
-                    rules.add(rule);
-                    chosen = docker;
-                }
+            String difference = rule.describeFor(keys);
+            Evidence evidence =
+                    hasSwarm ? weigh(plannedValues(chosen), plannedValues(docker), running) : Evidence.NOT_COMPARABLE;
+            if (evidence == Evidence.DOCKER && rule == DockerRule.LITERAL_ENV_FILE) {
+                session.err().println(difference + KEEPS_VALUES);
+                rules.add(rule);
+                chosen = docker;
+            } else if (needsChoice(rule, evidence)) {
+                conflicts.add(difference + (evidence == Evidence.NONE ? "" : "; the stack runs with such a value"));
+            } else if (evidence != Evidence.ALL_OF_COMPOSE) {
+                session.err().println(difference + "; Panal reads it as compose does: choose with " + REMEDY);
             }
         }
         if (!conflicts.isEmpty()) {
-            throw CommandFailure.because(String.join("\n", conflicts)
-                    + "\nThe stack seems to run with Docker's values, so nothing was changed: add " + REMEDY);
+            throw CommandFailure.because(String.join("\n", conflicts) + "\n" + CHOOSE);
         }
         return chosen;
     }
 
-    private static Evidence weigh(
-            DockerRule rule, Set<SpecValue> compose, Set<SpecValue> docker, Set<SpecValue> running) {
-        if (compose.isEmpty() || docker.isEmpty()) {
-            return Evidence.NONE;
+    /// Returns whether a guess could change what the application gets, such as the password of an existing database.
+    private static boolean needsChoice(DockerRule rule, Evidence evidence) {
+        return switch (evidence) {
+            case ALL_OF_COMPOSE, SOME_OF_COMPOSE, NOT_COMPARABLE -> false;
+            // An edit looks like Docker's value, such as from 1.1 to 1.10, and must not be ignored.
+            case DOCKER, BOTH -> true;
+            // Whoever writes these wants their effect, and users of Docker export their `.env`.
+            case NONE -> rule != DockerRule.NO_DOT_ENV && rule != DockerRule.NO_NETWORK_MODE;
+        };
+    }
+
+    private static Evidence weigh(Set<SpecValue> compose, Set<SpecValue> docker, Set<SpecValue> running) {
+        if (compose.isEmpty() || docker.isEmpty() || compose.equals(docker)) {
+            return Evidence.NOT_COMPARABLE;
         }
         Set<SpecValue> onlyCompose = subtract(compose, docker);
-        Set<SpecValue> onlyDocker = subtract(docker, compose);
         boolean runsCompose = !Collections.disjoint(running, onlyCompose);
-        boolean isEnvFile = rule == DockerRule.LITERAL_ENV_FILE;
-        if (!Collections.disjoint(running, onlyDocker)) {
-            if (isEnvFile) {
-                return runsCompose ? Evidence.CONFLICTING : Evidence.DOCKER;
-            }
-            // An edit looks the same, such as from 1.1 to 1.10, or a new line in `.env`, and must not be ignored.
-            return runsCompose ? Evidence.NONE : Evidence.CONFLICTING;
+        if (!Collections.disjoint(running, subtract(docker, compose))) {
+            return runsCompose ? Evidence.BOTH : Evidence.DOCKER;
         }
-        if (runsCompose) {
-            return running.containsAll(onlyCompose) ? Evidence.ALL_OF_COMPOSE : Evidence.NONE;
+        if (!running.isEmpty() && running.containsAll(onlyCompose)) {
+            return Evidence.ALL_OF_COMPOSE;
         }
-        List<String> paths = onlyDocker.stream().map(SpecValue::path).toList();
-        boolean replacesLiteral = isEnvFile
-                && running.stream()
-                        .anyMatch(previous -> paths.contains(previous.path())
-                                && previous.text().matches(".*[$\"'#].*"));
-        return replacesLiteral ? Evidence.CONFLICTING : Evidence.NONE;
+        return runsCompose ? Evidence.SOME_OF_COMPOSE : Evidence.NONE;
     }
 
     private static Set<SpecValue> subtract(Set<SpecValue> values, Set<SpecValue> others) {

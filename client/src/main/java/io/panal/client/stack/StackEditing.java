@@ -78,6 +78,9 @@ public record StackEditing(ClientSession session) {
             return new Review(problems, warnings, "", List.of(), running.revision());
         }
         prospect.warnings().forEach(warning -> warnings.add(new Note(0, warning)));
+        if (!prospect.difference().isEmpty()) {
+            warnings.addAll(change.file().compareWithDocker());
+        }
         return new Review(List.of(), warnings, prospect.difference(), prospect.kept(), running.revision());
     }
 

@@ -1,6 +1,7 @@
 package io.panal.client.stack;
 
 import io.panal.client.deploy.RunningStack;
+import io.panal.compose.reading.DockerRule;
 import io.panal.compose.reading.FileSource;
 import io.panal.compose.reading.Projects;
 import io.panal.compose.reading.ReadResult;
@@ -14,6 +15,7 @@ import io.panal.compose.tree.Problem;
 import io.panal.compose.tree.Scalar;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,8 @@ public record TypedFile(String stack, String text, String variables) {
     private static final String PROJECT_NAME = "COMPOSE_PROJECT_NAME";
     private static final String NO_FILES = "the page has no other files: write variables under `environment`, a"
             + " config as `content` and a secret as `environment: VARIABLE`, or use `panal stack deploy`";
+    private static final String READS_AS_COMPOSE = "; the page reads it as compose does: to get Docker's result,"
+            + " edit the key, or use `panal stack deploy --read-as docker`";
 
     /// The server shares its memory among all users. This is enough for a range of 5,000 ports.
     private static final long LARGEST = 4_000_000;
@@ -53,9 +57,40 @@ public record TypedFile(String stack, String text, String variables) {
         }
     }
 
-    private Planned planAlone(RunningStack running) {
+    /// Returns a warning for each way in which `docker stack deploy` would read the file differently.
+    ///
+    /// The variables count as exported for Docker, because the user typed them for this file.
+    List<Note> compareWithDocker() {
+        Set<DockerRule> rules = EnumSet.complementOf(EnumSet.of(DockerRule.NO_DOT_ENV, DockerRule.MERGING));
+        synchronized (TypedFile.class) {
+            if (!(readProject(Set.of()) instanceof ReadResult.Read compose)
+                    || findDifferingKeys(compose, rules).isEmpty()) {
+                return List.of();
+            }
+            List<Note> warnings = new ArrayList<>();
+            for (DockerRule rule : rules) {
+                List<String> keys = findDifferingKeys(compose, Set.of(rule));
+                if (!keys.isEmpty()) {
+                    warnings.add(new Note(0, rule.describeFor(keys) + READS_AS_COMPOSE));
+                }
+            }
+            return warnings;
+        }
+    }
+
+    private List<String> findDifferingKeys(ReadResult.Read compose, Set<DockerRule> rules) {
+        return readProject(rules) instanceof ReadResult.Read docker
+                ? Projects.differingKeys(compose.project(), docker.project())
+                : List.of();
+    }
+
+    private ReadResult readProject(Set<DockerRule> rules) {
         var request = new Request(DIRECTORY, List.of(FILE), List.of(), List.of(), Optional.of(stack), new TreeMap<>());
-        return switch (Projects.read(request, this::read, LARGEST)) {
+        return Projects.read(request.withRules(rules), this::read, LARGEST);
+    }
+
+    private Planned planAlone(RunningStack running) {
+        return switch (readProject(Set.of())) {
             case ReadResult.Read read -> plan(read, running);
             case ReadResult.Refused(List<Problem> problems) -> refused(problems, List.of());
         };

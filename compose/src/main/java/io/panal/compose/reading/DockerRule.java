@@ -1,5 +1,7 @@
 package io.panal.compose.reading;
 
+import java.util.List;
+
 /// A way in which `docker stack deploy` reads a value differently from compose.
 ///
 /// Source: `docker stack config` of version 28.2, which `DockerReaderTest` runs on generated files.
@@ -10,6 +12,7 @@ public enum DockerRule {
     NUMBERS("rewrites unquoted numbers and dates, such as 1.10 to 1.1"),
     EMPTY_VARIABLES("fills an empty variable from your environment"),
     COMMAND_COMMENTS("drops a command's line from a word that begins with `#`"),
+    NO_NETWORK_MODE("ignores `network_mode`"),
     MERGING("lets a later file replace more of an earlier one");
 
     private final String description;
@@ -18,8 +21,8 @@ public enum DockerRule {
         this.description = description;
     }
 
-    /// Returns what Docker does, as a sentence without its subject.
-    public String description() {
-        return description;
+    /// Returns a sentence that names some keys of a project, and says what Docker does with them.
+    public String describeFor(List<String> keys) {
+        return "%s: `docker stack deploy` %s".formatted(String.join(", ", keys), description);
     }
 }

@@ -41,6 +41,19 @@ final class DockerServices {
         return rewrite(rewrite(mapping, "services.*.command", change), "services.*.entrypoint", change);
     }
 
+    /// Removes `network_mode` from all services, so that they stay on the stack's networks.
+    static Mapping dropNetworkModes(Mapping project, Surroundings surroundings) {
+        Mapping services = project.below("services");
+        if (!surroundings.follows(DockerRule.NO_NETWORK_MODE)
+                || services.entries().isEmpty()) {
+            return project;
+        }
+        SequencedMap<String, Mapping.Entry> entries = new LinkedHashMap<>(services.entries());
+        entries.replaceAll((name, entry) ->
+                new Mapping.Entry(entry.place(), services.below(name).without("network_mode")));
+        return project.plus("services", new Mapping(services.place(), entries));
+    }
+
     static Mapping fillEmptyVariables(Mapping project, Surroundings surroundings) {
         if (!surroundings.follows(DockerRule.EMPTY_VARIABLES)) {
             return project;

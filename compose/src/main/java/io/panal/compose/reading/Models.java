@@ -83,6 +83,7 @@ final class Models {
         if (findings.hasProblems()) {
             return model;
         }
+        model = DockerServices.dropNetworkModes(model, surroundings);
         Tree complete = new Normalization(surroundings, findings).of(Specification.PROJECT, model, Trail.of());
         return complete instanceof Mapping project && !findings.hasProblems()
                 ? DockerServices.fillEmptyVariables(serviceFiles.resolved(project, surroundings), surroundings)
