@@ -90,7 +90,7 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
         return chosen;
     }
 
-    /// Returns whether a guess could change what the application gets, such as the password of an existing database.
+    /// Returns whether a guess could change what the application gets, such as its password.
     private static boolean needsChoice(DockerRule rule, Evidence evidence) {
         return switch (evidence) {
             case ALL_OF_COMPOSE, SOME_OF_COMPOSE, NOT_COMPARABLE -> false;
