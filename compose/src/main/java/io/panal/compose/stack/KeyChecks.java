@@ -38,7 +38,7 @@ final class KeyChecks {
                     if (!name.startsWith("x-")) {
                         note(entry, Treatments.below(above, name), below);
                     } else if (name.matches("(?i)x-panal([.].*)?")
-                            || (name.startsWith("x-panal-") && !path.isEmpty())) {
+                            || (name.startsWith("x-panal-") && !path.isEmpty() && !isPlatformKey(above, name))) {
                         findings.remark(new Problem(
                                 entry.place(),
                                 below,
@@ -46,6 +46,12 @@ final class KeyChecks {
                     }
                 });
         }
+    }
+
+    /// Returns whether the key is the extension in which an export writes a service's platform.
+    private static boolean isPlatformKey(String above, String name) {
+        return name.equals(StackPlan.PLATFORM_KEY)
+                && Treatments.below(above, "platform").equals("services.*.platform");
     }
 
     private void note(Mapping.Entry entry, String key, String path) {

@@ -113,6 +113,17 @@ class ValuesTest {
     }
 
     @Test
+    void theExportedPlatformGetsAWarningOnlyWhereItIsNotRead() {
+        assertThat(ofService("x-panal-platform: linux/arm64, deploy: {x-panal-platform: linux/arm64}"))
+                .isInstanceOfSatisfying(
+                        Planning.Planned.class,
+                        planned -> assertThat(planned.remarks())
+                                .singleElement()
+                                .asString()
+                                .contains("services.a.deploy.x-panal-platform"));
+    }
+
+    @Test
     void theOptionsOfANetworkAreRefusedOrGetARemark() {
         String yaml = "services: {a: {image: x}}\nnetworks: {default: {driver_opts: {com.docker.network.%s}}}";
 
