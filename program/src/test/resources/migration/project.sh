@@ -3,14 +3,18 @@
 set -euo pipefail
 mkdir -p www
 echo bound >www/index.html
-printf 'FROM %s/busybox\nRUN echo built >/version\n' "$REGISTRY" | DOCKER_BUILDKIT=0 docker build -q -t shop-web -
+printf 'FROM %s/busybox\nRUN echo built >/version; rm -rf /sbin\n' "$REGISTRY" | DOCKER_BUILDKIT=0 docker build -q -t shop-web -
+cat >db.env <<'END'
+POSTGRES_PASSWORD=pa$word
+NAME="shop"
+END
 cat >compose.yaml <<END
 name: shop
 services:
   db:
     image: $REGISTRY/library/postgres:15
     restart: always
-    environment: {POSTGRES_PASSWORD: secret}
+    env_file: db.env
     volumes: ["db:/var/lib/postgresql/data"]
     networks: {default: {aliases: [database]}}
     healthcheck: {test: pg_isready -h 127.0.0.1, interval: 2s, start_period: 2m, start_interval: 1s}

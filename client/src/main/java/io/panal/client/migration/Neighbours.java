@@ -7,7 +7,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Finds what is lost when some workloads change engines and others stay, in either direction.
-record Neighbours(List<Workload> moving, List<Workload> staying) {
+///
+/// @param isBack whether the workloads move from Panal to Docker
+record Neighbours(List<Workload> moving, List<Workload> staying, boolean isBack) {
     /// Returns the losses as obstacles, and as notes those that may harm nobody.
     Findings findLosses() {
         var findings = new Findings();
@@ -89,9 +91,10 @@ record Neighbours(List<Workload> moving, List<Workload> staying) {
         return Stream.concat(moving.stream(), staying.stream());
     }
 
-    private static String suggestRemedy(Workload neighbour) {
+    private String suggestRemedy(Workload neighbour) {
         if (!neighbour.isService()) {
-            return "remove %s and create it again after the move".formatted(neighbour.name());
+            String engine = isBack ? "Docker" : "Panal (DOCKER_HOST=unix://%s)".formatted(ServicePlan.SOCKET);
+            return "remove %s, and after the move create it in %s".formatted(neighbour.name(), engine);
         }
         return neighbour.isActive()
                 ? "move %s too".formatted(neighbour.name())

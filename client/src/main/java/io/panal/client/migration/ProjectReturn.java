@@ -112,6 +112,8 @@ public record ProjectReturn(Swarms swarms, MoveRequest request) {
                             .formatted(String.join(", ", removed)));
         }
         swarms.say("Moved back to Docker: %s.".formatted(request.names()));
+        swarms.say(
+                "If DOCKER_HOST names Panal's socket, unset it wherever you run `docker compose` for these projects.");
     }
 
     /// Removes the projects' unused networks, and the containers that have no files of their own.

@@ -101,7 +101,7 @@ record ProjectSurvey(
                     .filter(service -> !service.isStopped())
                     .forEach(service -> staying.add(Workload.ofService(service, swarm, List.of())));
         }
-        return new Neighbours(moving, staying);
+        return new Neighbours(moving, staying, engine.isPanal());
     }
 
     /// Refuses the move while a service of Panal would run beside the projects' containers, or use their volumes.

@@ -28,7 +28,7 @@ record StackNeighbours(Swarms swarms, Survey survey) {
                 staying.add(Workload.ofService(service, survey.docker(), List.of()));
             }
         }
-        return new Neighbours(moving, staying);
+        return new Neighbours(moving, staying, false);
     }
 
     /// Lists the containers that Panal's nodes report, and from other nodes those that Docker has on an overlay.
@@ -68,6 +68,6 @@ record StackNeighbours(Swarms swarms, Survey survey) {
             List<Workload> side = stacks.contains(service.stack()) ? moving : staying;
             side.add(Workload.ofService(service, survey.panal(), whereabouts.volumes()));
         }
-        return new Neighbours(moving, staying);
+        return new Neighbours(moving, staying, true);
     }
 }

@@ -50,6 +50,10 @@ record WritableLayers(Swarms swarms) {
         List<Path> mounts = new ArrayList<>();
         container.mounts().forEach(mount -> mounts.add(Path.of(mount.text("Destination"))));
         container.json().strings("HostConfig.Tmpfs").keySet().forEach(target -> mounts.add(Path.of(target)));
+        if (container.json().isTrue("HostConfig.Init")) {
+            // The engine creates /sbin for this mount if the image has none.
+            mounts.add(Path.of("/sbin/docker-init"));
+        }
         // Most images have links at /var/run, /bin and /lib, and the changes name a mount point by its real path.
         for (Path mount : List.copyOf(mounts)) {
             mounts.add(Path.of(mount.toString()

@@ -21,7 +21,7 @@ class NeighboursTest {
     }
 
     private static Findings move(Workload moving, Workload... staying) {
-        return new Neighbours(List.of(moving), List.of(staying)).findLosses();
+        return new Neighbours(List.of(moving), List.of(staying), false).findLosses();
     }
 
     @ParameterizedTest
@@ -43,6 +43,18 @@ class NeighboursTest {
                     .asString()
                     .startsWith("service web: service tool drives it");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, Panal (DOCKER_HOST=unix:///run/panal/docker.sock)", "true, Docker"})
+    void theRemedyForAContainerNamesItsNewEngine(boolean isBack, String engine) {
+        var visitor = new Workload("visitor", "one", true, NETWORK, List.of(), "app", List.of(), false);
+        var neighbours = new Neighbours(List.of(service("web", true, NETWORK)), List.of(visitor), isBack);
+
+        assertThat(neighbours.findLosses().obstacles())
+                .singleElement()
+                .asString()
+                .endsWith("create it in " + engine);
     }
 
     @Test

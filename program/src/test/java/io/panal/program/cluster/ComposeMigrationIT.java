@@ -113,7 +113,7 @@ class ComposeMigrationIT {
 
         assertThat(run(readGuideBlock(1)))
                 .contains("panal stack move shop", "carries volume shop_db", "Copying image shop-web")
-                .contains("needs --force for container visitor", "/settings/inline, /state");
+                .contains("needs --force for container visitor", ": /settings/inline, /state");
         assertThat(expectRefusal("panal stack move shop")).contains("container visitor", "network shop_default");
 
         assertThat(run(starts)).isEqualTo(before);
@@ -133,7 +133,7 @@ class ComposeMigrationIT {
         assertThat(run(PANAL + "docker compose up -d web 2>&1")).doesNotContain("Recreate");
 
         write(PANAL, "meanwhile");
-        run(PANAL + readGuideBlock(3));
+        assertThat(run(PANAL + readGuideBlock(3))).contains("If DOCKER_HOST names Panal's socket, unset it");
         assertRunsIn(DOCKER);
     }
 
@@ -170,9 +170,15 @@ class ComposeMigrationIT {
     @Order(5)
     void aProjectBecomesAStackAndCanStillGoBack() throws IOException {
         run(PANAL + readGuideBlock(4));
-        assertThat(attempt("panal stack diff -c compose.yaml shop").said()).contains("+ service shop_db");
-        assertThat(expectRefusal("panal stack deploy -c compose.yaml shop")).contains("shop_default already exists");
+        assertThat(attempt("panal stack diff --read-as compose -c compose.yaml shop")
+                        .said())
+                .contains("+ service shop_db");
+        assertThat(expectRefusal("panal stack deploy --read-as compose -c compose.yaml shop"))
+                .contains("shop_default already exists");
+        String printValues = PANAL + "docker exec $(docker ps -qf name=shop.db) sh -c 'echo $POSTGRES_PASSWORD $NAME'";
+        assertThat(run(printValues)).isEqualTo("pa shop");
         run(PANAL + readGuideBlock(5));
+        assertThat(run(printValues)).isEqualTo("pa shop");
         assertThat(run(PANAL + SQL + "'table rows'").lines()).isEqualTo(rows);
 
         assertThat(expectRefusal("panal stack move --back shop")).contains("service shop_db");
