@@ -117,6 +117,7 @@ final class TraefikRoutes {
     private Route addRules(Route named, Router router, List<Definition> middlewares, boolean hadPlainHttp) {
         requireVisible(named, router);
         requireNoGuardElsewhere(named, router);
+        requireNoHostlessGuard(named, router);
         List<RouteRule> rules = new ArrayList<>(named.rules());
         excludeHostlessPaths(named, router).ifPresent(rules::addFirst);
         middlewares.forEach(middleware -> rules(middleware, named).forEach(rules::add));
@@ -175,18 +176,37 @@ final class TraefikRoutes {
         return other.priority() >= router.priority() && entryPoints.competes(router, other);
     }
 
-    /// Returns whether a router may take requests of a route that the proxy cannot keep from that route.
-    private boolean mayOverlap(Router other, Route route) {
-        boolean hidesRoute = !route.matchesAnyHost()
+    private static boolean coversWithoutHost(Router other, Route route) {
+        return !route.matchesAnyHost()
                 && other.routes().stream()
                         .anyMatch(wider -> wider.matchesAnyHost()
                                 && Route.includes(wider.path(), route.path())
                                 && !wider.excludes(route));
+    }
+
+    /// Refuses a route whose requests Traefik gives to a guarded router without a host.
+    private void requireNoHostlessGuard(Route route, Router router) {
+        for (Router other : hostlessRouters) {
+            // An unknown middleware for all hosts and paths is usually the redirect to HTTPS.
+            boolean hasPath =
+                    other.routes().stream().anyMatch(wider -> !wider.path().isEmpty());
+            if (mayPrecede(other, router)
+                    && coversWithoutHost(other, route)
+                    && addsGuard(other, router, route, hasPath)) {
+                throw new IllegalArgumentException(
+                        "a router without a host comes first for requests to %s, and may protect it: give this router its middlewares, or a higher priority"
+                                .formatted(route.name()));
+            }
+        }
+    }
+
+    /// Returns whether a router may take requests of a route that the proxy cannot keep from that route.
+    private boolean mayOverlap(Router other, Route route) {
         boolean needsNewNodes = other.routes().stream()
                 .anyMatch(rival -> rival.matchesAnyHost()
                         || (rival.hasExtendedName() && rival.host().equals(route.host())));
         return other.mayMatch(route.host())
-                || hidesRoute
+                || coversWithoutHost(other, route)
                 || (needsNewNodes && resolver.hasOlderNodes().getAsBoolean());
     }
 
@@ -259,9 +279,10 @@ final class TraefikRoutes {
 
     /// A router without middlewares may guard too: it leads its requests away from the application.
     private boolean mayGuard(Router other, Router router, Route route) {
-        if (other.middlewares().isEmpty()) {
-            return mayOverlap(other, route);
-        }
+        return other.middlewares().isEmpty() ? mayOverlap(other, route) : addsGuard(other, router, route, true);
+    }
+
+    private boolean addsGuard(Router other, Router router, Route route, boolean isUnknownAGuard) {
         try {
             List<String> added = other.middlewares().stream()
                     .filter(name -> !router.middlewares().contains(name))
@@ -270,7 +291,7 @@ final class TraefikRoutes {
                     .flatMap(middleware -> rules(middleware, route))
                     .anyMatch(RouteRule::isGuard);
         } catch (IllegalArgumentException notUnderstood) {
-            return true;
+            return isUnknownAGuard;
         }
     }
 

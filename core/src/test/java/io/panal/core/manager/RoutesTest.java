@@ -396,6 +396,29 @@ class RoutesTest {
                 .noneMatch(route -> route.hasExtendedName() || !route.rules().isEmpty());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "/admin, 1000, lan, false",
+        "/, 1000, lan, false",
+        "/admin, 1000, auth@file, false",
+        "/admin, 1, lan, true",
+        "/other, 1000, lan, true",
+        "/, 1000, redirect@file, true"
+    })
+    void aGuardWithoutAHostThatComesFirstIsNotBypassed(String path, int priority, String middleware, boolean isServed) {
+        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
+        cluster.create(FakeCluster.replicated("blog", 1, "blog", TRAEFIK.replace("`)", "`) && PathPrefix(`/admin`)")));
+        cluster.create(FakeCluster.replicated("gate", 1, "gate", """
+                , "Labels": {"traefik.enable": "true", "traefik.http.services.gate.loadbalancer.server.port": "80",
+                 "traefik.http.routers.gate.rule": "PathPrefix(`%s`)", "traefik.http.routers.gate.priority": "%d",
+                 "traefik.http.routers.gate.middlewares": "%s",
+                 "traefik.http.middlewares.lan.ipallowlist.sourcerange": "10.9.0.0/16"}
+                """.formatted(path, priority, middleware)));
+
+        assertThat(served().stream().anyMatch(route -> route.startsWith("a.test")))
+                .isEqualTo(isServed);
+    }
+
     @Test
     void aRouterOfAFileGivesAServiceWithoutLabelsARouteAndReservesItsName() {
         var router = RouteClaim.Router.of(Map.of("rule", "Host(`a.test`)"), 80, false);

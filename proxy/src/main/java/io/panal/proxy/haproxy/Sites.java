@@ -128,16 +128,24 @@ record Sites(
         return key;
     }
 
-    /// By their host, and by the wildcard that covers it.
+    /// By their host, by the wildcard that covers it, and by [Route#ANY_HOST] if requests can fall to that.
     private static Map<String, List<Route>> guardedPaths(List<NetworkOrders.Balanced> services, List<Route> closed) {
         Map<String, List<Route>> guarded = new HashMap<>();
+        Set<String> wholeHosts = services.stream()
+                .flatMap(service -> service.routes().stream())
+                .filter(route -> route.path().isEmpty() && route.excludedPaths().isEmpty())
+                .map(Route::host)
+                .collect(Collectors.toSet());
         Stream.concat(
                         closed.stream(),
                         services.stream()
                                 .flatMap(service -> service.routes().stream())
                                 .filter(Route::isGuarded))
                 .filter(route -> !route.path().isEmpty())
-                .forEach(route -> Stream.of(route.host(), route.host().replaceFirst("^[^.]+", "*"))
+                .forEach(route -> Stream.of(
+                                route.host(),
+                                route.host().replaceFirst("^[^.]+", "*"),
+                                wholeHosts.contains(route.host()) ? route.host() : Route.ANY_HOST)
                         .distinct()
                         .forEach(host -> guarded.computeIfAbsent(host, _ -> new ArrayList<>())
                                 .add(route)));

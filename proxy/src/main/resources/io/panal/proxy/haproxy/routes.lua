@@ -335,6 +335,8 @@ end
 
 -- Another route of this host guards the key rule[1]. An application may read /%41dmin, //admin or /./admin;x as its path.
 function kinds.outside(rule, request)
+    local host = rule[1]:find("^%*/") and "*" or request.host:gsub("^[^.]+", rule[1]:find("^%*") and "*" or "%0")
+    if rule[1]:sub(1, #host + 1) ~= host .. "/" then return end
     request.has_guarded_paths = true
     -- A parser of URLs takes the first segment after two slashes for a host.
     if request.path:find("^/[/\\]") then return AMBIGUOUS end
@@ -346,7 +348,6 @@ function kinds.outside(rule, request)
         end
         request.plain_path = "/" .. table.concat(segments, "/")
     end
-    local host = rule[1]:find("^%*/") and "*" or request.host:gsub("^[^.]+", rule[1]:find("^%*") and "*" or "%0")
     for _, ending in ipairs({ "?", "/?" }) do
         local key = host .. request.plain_path .. ending
         if key:sub(1, #rule[1]) == rule[1] then return AMBIGUOUS end

@@ -167,6 +167,17 @@ class TraefikRulesTest extends HaproxyHarness {
     }
 
     @Test
+    void noOtherSpellingOfAHostsGuardedPathFallsToARuleWithoutAHost() throws Exception {
+        deploy(
+                new Service(9001, "Host(`a.test`) && PathPrefix(`/admin`)", LAN_ONLY),
+                new Service(9002, "PathPrefix(`/`)"));
+
+        assertThat(request("https://a.test/{,admin,%61dmin,/admin,./admin,ADMIN}"))
+                .containsExactly("9002 /", "403", "400", "400", "400", "400");
+        assertThat(request("https://other.test/{admin,/admin}")).containsExactly("9002 /admin", "9002 //admin");
+    }
+
+    @Test
     void onlyARuleWithoutAHostKeepsPlainHttpAndOpensUnknownNames() throws Exception {
         var named = new Service(9001, "Host(`a.test`)", false, List.of());
         String urls = "http://a.test/ http{,s}://192.0.2.1/api";
