@@ -3,7 +3,7 @@
 set -euo pipefail
 mkdir -p www
 echo bound >www/index.html
-printf 'FROM %s/busybox\nRUN echo built >/version; rm -rf /sbin\n' "$REGISTRY" | DOCKER_BUILDKIT=0 docker build -q -t shop-web -
+printf 'FROM %s/busybox\nRUN echo built >/version; rm -rf /sbin; mkdir /queue /spool /setup; touch /queue/sample /spool/sample /setup/once\n' "$REGISTRY" | DOCKER_BUILDKIT=0 docker build -q -t shop-web -
 cat >db.env <<'END'
 POSTGRES_PASSWORD=pa$word
 NAME="shop"
@@ -30,7 +30,7 @@ services:
     depends_on: {db: {condition: service_healthy}}
     environment: {PASSWORD: 'pa$$word "{{.Node.ID}}"'}
     ports: ["8080:80", "127.0.0.1::81"]
-    volumes: ["./www:/www:ro", /uploads, "./www/index.html:/settings/page:ro", "disk:/disk"]
+    volumes: ["./www:/www:ro", /uploads, "./www/index.html:/settings/page:ro", "disk:/disk", /queue, "spool:/spool", /app/data]
     configs: [{source: inline, target: /settings/inline}]
   sidecar:
     image: shop-web
@@ -44,8 +44,9 @@ services:
     command: sh -c 'echo seeded >>/www/seeds'
     volumes: ["./www:/www"]
 configs: {inline: {content: from-the-file}}
-volumes: {disk: {driver_opts: {type: none, o: bind, device: /root/www}}}
+volumes: {spool: {}, disk: {driver_opts: {type: none, o: bind, device: /root/www}}}
 END
 docker compose up -d --quiet-pull
 docker wait shop-seed-1
 docker exec front sh -c 'mkdir /state; echo unmounted >/state/file; chown -R 70:71 /state; chmod 640 /state/file'
+docker exec front sh -ec 'mkfifo /pipe /state/pipe; rm /queue/sample /spool/sample /setup/once; chown 70 /app /setup'

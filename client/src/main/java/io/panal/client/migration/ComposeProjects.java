@@ -50,6 +50,16 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
         return records.containsKey(project);
     }
 
+    /// Returns whether Docker has started a container of the project since its move began.
+    boolean hasRestarted(String project) {
+        return containers.stream()
+                .filter(container -> container.project().equals(project))
+                .anyMatch(container -> !container
+                        .json()
+                        .text("State.StartedAt")
+                        .equals(restoreState(container).json().text("State.StartedAt")));
+    }
+
     /// Returns the containers of these projects as they were before the move.
     List<PlainContainer> originals(Set<String> projects) {
         return containers.stream()

@@ -48,7 +48,9 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
                 continue;
             }
             String target = mount.text("Destination");
-            String source = mount.text("Type").equals("volume")
+            // A new container would fill a volume that the application has emptied, unless it has `nocopy`.
+            boolean isVolume = mount.text("Type").equals("volume");
+            String source = isVolume
                     ? mount.text("Name")
                     : ServicePlan.redirectSource(mount.text("Source"), original.subject(), findings);
             Optional<JsonObject> declared = host().trees("Mounts").stream()
@@ -56,10 +58,16 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
                     .findFirst();
             if (declared.isPresent()) {
                 declared.get().put("Source", source);
+                if (isVolume) {
+                    declared.get().make("VolumeOptions").put("NoCopy", true);
+                }
             } else {
                 List<String> options =
                         new ArrayList<>(List.of(mount.text("Mode").split(",", -1)));
-                options.removeAll(List.of("", "ro", "rw"));
+                options.removeAll(List.of("", "ro", "rw", "nocopy"));
+                if (isVolume) {
+                    options.add("nocopy");
+                }
                 options.addFirst(mount.isTrue("RW") ? "rw" : "ro");
                 binds.add(String.join(":", source, target, String.join(",", options)));
             }

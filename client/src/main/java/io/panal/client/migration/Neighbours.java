@@ -1,6 +1,7 @@
 package io.panal.client.migration;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -9,7 +10,13 @@ import java.util.stream.Stream;
 /// Finds what is lost when some workloads change engines and others stay, in either direction.
 ///
 /// @param isBack whether the workloads move from Panal to Docker
-record Neighbours(List<Workload> moving, List<Workload> staying, boolean isBack) {
+/// @param projectByContainer the compose projects that could join the move, by the names of their containers
+record Neighbours(
+        List<Workload> moving, List<Workload> staying, boolean isBack, Map<String, String> projectByContainer) {
+    Neighbours(List<Workload> moving, List<Workload> staying, boolean isBack) {
+        this(moving, staying, isBack, Map.of());
+    }
+
     /// Returns the losses as obstacles, and as notes those that may harm nobody.
     Findings findLosses() {
         var findings = new Findings();
@@ -92,6 +99,10 @@ record Neighbours(List<Workload> moving, List<Workload> staying, boolean isBack)
     }
 
     private String suggestRemedy(Workload neighbour) {
+        String project = projectByContainer.get(neighbour.name());
+        if (project != null) {
+            return "name project %s too".formatted(project);
+        }
         if (!neighbour.isService()) {
             String engine = isBack ? "Docker" : "Panal (DOCKER_HOST=unix://%s)".formatted(ServicePlan.SOCKET);
             return "remove %s, and after the move create it in %s".formatted(neighbour.name(), engine);

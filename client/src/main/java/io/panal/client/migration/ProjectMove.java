@@ -90,6 +90,11 @@ public final class ProjectMove {
                         name -> findings.refuse(
                                 "container " + name,
                                 "it was removed from Docker after the move had begun: run `docker compose up -d` on Panal's socket, or use --back"));
+        projects.stream()
+                .filter(survey::isReturning)
+                .forEach(project -> findings.refuse(
+                        "project " + project,
+                        "it has run in Docker since it stopped in Panal: complete the way back with --back first"));
         findings.requireNoObstacle();
         var plan = new ProjectPlan(swarms, survey, projects, findings);
         findings.addLosses(plan.losses(), request.isForced() || fresh.isEmpty());

@@ -43,7 +43,7 @@ final class ProjectPlan {
         this.survey = survey;
         this.findings = findings;
         this.originals = survey.docker().originals(projects);
-        this.losses = survey.readNeighbours(swarms.docker(), projects).findLosses();
+        this.losses = survey.findLosses(swarms.docker(), projects);
         survey.requireNoService(swarms.panal(), projects, findings);
         for (String network : originals.stream()
                 .flatMap(container -> container.networks().stream())

@@ -57,7 +57,7 @@ public record ProjectReturn(Swarms swarms, MoveRequest request) {
     }
 
     private Findings findLosses(ProjectSurvey survey, Set<String> projects) throws IOException {
-        Findings losses = survey.readNeighbours(swarms.panal(), projects).findLosses();
+        Findings losses = survey.findLosses(swarms.panal(), projects);
         Set<String> volumes = survey.docker().volumes(projects);
         survey.docker()
                 .findRemoved(projects)

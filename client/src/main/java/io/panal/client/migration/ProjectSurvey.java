@@ -11,7 +11,9 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Holds the plain containers of both engines and Docker's volumes, on this server and at one moment.
@@ -49,6 +51,16 @@ record ProjectSurvey(
                 .toList();
     }
 
+    /// Returns whether a moved project has stopped in Panal and started in Docker, so that Panal's containers are
+    /// stale.
+    boolean isReturning(String project) {
+        List<PlainContainer> twins = containersInPanal(Set.of(project));
+        return docker.hasRestarted(project)
+                && twins.stream().noneMatch(PlainContainer::isRunning)
+                && twins.stream()
+                        .anyMatch(twin -> twin.json().text("State.Status").equals("exited"));
+    }
+
     /// Returns the projects' volumes whose files are in a data root, and not on a device or share.
     Stream<Found> localVolumes(Set<String> projects) {
         Set<String> names = docker.volumes(projects);
@@ -84,8 +96,18 @@ record ProjectSurvey(
         }
     }
 
+    /// Finds what neighbours lose when the projects leave an engine, and names the projects that should move too.
+    Findings findLosses(EngineClient engine, Set<String> projects) throws IOException {
+        Map<String, String> projectByContainer = (engine.isPanal() ? panal : docker.containers())
+                .stream()
+                        .filter(container -> !container.project().isEmpty())
+                        .collect(Collectors.toMap(PlainContainer::name, PlainContainer::project));
+        return readNeighbours(engine, projects, projectByContainer).findLosses();
+    }
+
     /// Divides the workloads of the engine that the projects leave.
-    Neighbours readNeighbours(EngineClient engine, Set<String> projects) throws IOException {
+    private Neighbours readNeighbours(EngineClient engine, Set<String> projects, Map<String, String> projectByContainer)
+            throws IOException {
         List<Workload> moving = new ArrayList<>();
         List<Workload> staying = new ArrayList<>();
         for (PlainContainer container : engine.isPanal() ? panal : docker.containers()) {
@@ -101,7 +123,7 @@ record ProjectSurvey(
                     .filter(service -> !service.isStopped())
                     .forEach(service -> staying.add(Workload.ofService(service, swarm, List.of())));
         }
-        return new Neighbours(moving, staying, engine.isPanal());
+        return new Neighbours(moving, staying, engine.isPanal(), projectByContainer);
     }
 
     /// Refuses the move while a service of Panal would run beside the projects' containers, or use their volumes.

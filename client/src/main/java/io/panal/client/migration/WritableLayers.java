@@ -36,7 +36,8 @@ record WritableLayers(Swarms swarms) {
     /// Lists how a container differs from its image.
     ///
     /// @param written the changed files, and the roots of added trees
-    record Changes(List<String> written, List<String> deleted) {
+    /// @param directories the directories above all changes, whose owners and modes may have changed too
+    record Changes(List<String> written, List<String> deleted, Set<String> directories) {
         /// Returns the written paths outside the directories for temporary files.
         List<String> lasting() {
             return written.stream()
@@ -77,12 +78,26 @@ record WritableLayers(Swarms swarms) {
                 written.add(path);
             }
         }
-        return new Changes(
-                written.stream()
-                        .filter(path -> !written.contains(parentOf(path)))
-                        .sorted()
-                        .toList(),
-                deleted);
+        List<String> roots = written.stream()
+                .filter(path -> !written.contains(parentOf(path)))
+                .sorted()
+                .toList();
+        Set<String> directories = new TreeSet<>();
+        if (!container.json().isTrue("HostConfig.ReadonlyRootfs")) {
+            Stream<String> mountPoints = changes.stream()
+                    .map(change -> change.text("Path"))
+                    .filter(path ->
+                            mounts.stream().anyMatch(mount -> mount.toString().equals(path)));
+            for (String path : Stream.concat(mountPoints, Stream.concat(roots.stream(), deleted.stream()))
+                    .toList()) {
+                for (String parent = parentOf(path); !parent.equals("/"); parent = parentOf(parent)) {
+                    directories.add(parent);
+                }
+            }
+            directories.removeIf(path -> path.matches(NOT_COPIED)
+                    || mounts.stream().anyMatch(mount -> (path + "/").startsWith(mount + "/")));
+        }
+        return new Changes(roots, deleted, directories);
     }
 
     private static String parentOf(String path) {
@@ -124,14 +139,10 @@ record WritableLayers(Swarms swarms) {
     }
 
     private void copy(ContainerPlan plan, EngineClient engine, String source, String target) throws IOException {
-        List<String> written = readChanges(swarms.docker(), plan.original()).written();
-        Set<String> directories = new TreeSet<>();
-        for (String path : written) {
-            for (String parent = parentOf(path); !parent.equals("/"); parent = parentOf(parent)) {
-                directories.add(parent);
-            }
-        }
-        for (String path : Stream.concat(directories.stream(), written.stream()).toList()) {
+        Changes changes = readChanges(swarms.docker(), plan.original());
+        Set<String> directories = changes.directories();
+        for (String path :
+                Stream.concat(directories.stream(), changes.written().stream()).toList()) {
             InputStream archive;
             try {
                 archive = engine.stream(

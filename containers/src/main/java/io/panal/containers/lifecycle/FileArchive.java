@@ -24,6 +24,8 @@ import java.util.Optional;
 /// Writes files to tar archives and unpacks them. The kernel follows links, so call it where the container's root
 /// is the root.
 public final class FileArchive {
+    private static final int S_IFIFO = 0010000;
+
     private static boolean areClassesLoaded;
 
     private FileArchive() {}
@@ -81,7 +83,7 @@ public final class FileArchive {
             case 0120000 -> TarEntry.Kind.SYMBOLIC_LINK;
             case 0020000 -> TarEntry.Kind.CHARACTER_DEVICE;
             case 0060000 -> TarEntry.Kind.BLOCK_DEVICE;
-            case 0010000 -> TarEntry.Kind.PIPE;
+            case S_IFIFO -> TarEntry.Kind.PIPE;
             default -> TarEntry.Kind.FILE;
         };
     }
@@ -141,7 +143,7 @@ public final class FileArchive {
         for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
             TarEntry entry = owner.map(next.get()::ownedBy).orElse(next.get());
             if (!inside(directory, entry.name()).equals(directory)) {
-                unpack(entry, tar.content(), directory, replaces);
+                unpack(entry, tar.content(), directory, replaces, true);
             }
         }
     }
@@ -152,8 +154,14 @@ public final class FileArchive {
         return directory.resolve(root.relativize(FileNames.path("/" + name).normalize()));
     }
 
-    /// Unpacks one entry into a directory.
+    /// Unpacks one entry into a directory. It refuses a FIFO, which could block whoever reads the files.
     public static void unpack(TarEntry entry, InputStream content, Path directory, boolean replaces)
+            throws IOException {
+        unpack(entry, content, directory, replaces, false);
+    }
+
+    private static void unpack(
+            TarEntry entry, InputStream content, Path directory, boolean replaces, boolean allowsPipes)
             throws IOException {
         Path target = inside(directory, entry.name());
         boolean comesDirectory = entry.kind() == TarEntry.Kind.DIRECTORY;
@@ -185,9 +193,17 @@ public final class FileArchive {
                     content.transferTo(out);
                 }
             }
-            case CHARACTER_DEVICE, BLOCK_DEVICE, PIPE ->
+            case PIPE -> {
+                if (!allowsPipes || parent == null) {
+                    throw ContainersException.invalid("pipes cannot be copied: " + FileNames.shown(entry.name()));
+                }
+                try (FileHandle holder = FileHandle.of(bytes(parent.toRealPath()))) {
+                    holder.createNode(bytes(target), S_IFIFO, 0, 0);
+                }
+            }
+            case CHARACTER_DEVICE, BLOCK_DEVICE ->
                 throw ContainersException.invalid(
-                        "devices and pipes cannot be copied into a container: " + FileNames.shown(entry.name()));
+                        "devices cannot be copied into a container: " + FileNames.shown(entry.name()));
         }
         setOwner(entry, target);
     }

@@ -25,6 +25,7 @@ class ComposeMigrationIT {
     private static final String SQL = "docker exec $(docker ps -qf name=shop.db) psql -U postgres -Atc ";
     private static final String DESCRIBE = """
             docker exec front sh -ec 'env | sort; cat /version /settings/* /state/file /www/seeds /disk/seeds
+                stat -c "%F %u %a" /pipe /state/pipe /app /setup; ls /queue /spool
                 stat -c "%u %g %a" /state /state/file; ! touch /www/file 2>/dev/null'
             docker exec shop-sidecar-1 wget -qO- http://front
             docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' shop-db-1
@@ -113,12 +114,17 @@ class ComposeMigrationIT {
 
         assertThat(run(readGuideBlock(1)))
                 .contains("panal stack move shop", "carries volume shop_db", "Copying image shop-web")
-                .contains("needs --force for container visitor", ": /settings/inline, /state");
+                .contains("needs --force for container visitor", ": /pipe, /settings/inline, /state");
         assertThat(expectRefusal("panal stack move shop")).contains("container visitor", "network shop_default");
 
         assertThat(run(starts)).isEqualTo(before);
         assertThat(run(PANAL + "docker ps -aq; docker volume ls -q")).isEmpty();
         run("docker rm -f visitor");
+
+        run("docker run -d --name blog --network shop_default -l com.docker.compose.project=blog"
+                + " -l com.docker.compose.oneoff=False shop-web sleep 1000");
+        assertThat(expectRefusal("panal stack move shop")).contains("name project blog too");
+        run("docker rm -f blog");
     }
 
     @Test
@@ -133,6 +139,8 @@ class ComposeMigrationIT {
         assertThat(run(PANAL + "docker compose up -d web 2>&1")).doesNotContain("Recreate");
 
         write(PANAL, "meanwhile");
+        killAfter("panal stack move --back shop", "Starting container front");
+        assertThat(expectRefusal("panal stack move shop")).contains("complete the way back");
         assertThat(run(PANAL + readGuideBlock(3))).contains("If DOCKER_HOST names Panal's socket, unset it");
         assertRunsIn(DOCKER);
     }
