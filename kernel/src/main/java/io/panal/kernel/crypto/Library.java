@@ -24,7 +24,7 @@ final class Library {
 
     private Library() {}
 
-    static Optional<SymbolLookup> open(String library) {
+    private static Optional<SymbolLookup> open(String library) {
         try {
             return Optional.of(SymbolLookup.libraryLookup(library, Arena.global()));
         } catch (IllegalArgumentException _) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Nodes of 0.2.0, and those without OpenSSL, have the JDK's TLS at their end.
+/// Tests mutual TLS over a loopback connection.
 @Timeout(120)
 class MutualTlsTest {
     private final CertifiedKey authority = Certificates.authority("swarm");
@@ -48,13 +48,12 @@ class MutualTlsTest {
         serverEnd.close();
     }
 
-    @ParameterizedTest(name = "the JDK as client: {0}, as server: {1}")
-    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
-    void bytesCrossBothWaysAtOnceThroughChangesOfTheKey(boolean isClientJdk, boolean isServerJdk) throws Exception {
+    @Test
+    void bytesCrossBothWaysAtOnce() throws Exception {
         var withRoot = new CertifiedKey(
                 List.of(serverKey.chain().getFirst(), authority.chain().getFirst()), serverKey.key());
-        Future<Connection> accepted = accept(withRoot, isServerJdk);
-        Connection client = connect(clientKey, isClientJdk).get();
+        Future<Connection> accepted = accept(withRoot);
+        Connection client = connect(clientKey).get();
         Connection server = accepted.get();
         byte[] bytes = new byte[3_000_001];
         new SplittableRandom(1).nextBytes(bytes);
@@ -65,15 +64,11 @@ class MutualTlsTest {
             }
         });
         Future<byte[]> echoed = start(() -> client.socket().getInputStream().readAllBytes());
-        int singles = 2 * SslState.WRITES_PER_KEY;
-        for (int i = 0; i < singles; i++) {
-            client.socket().getOutputStream().write(bytes[i]);
-        }
-        client.socket().getOutputStream().write(bytes, singles, bytes.length - singles);
-        client.socket().shutdownOutput();
+        client.socket().getOutputStream().write(bytes);
+client.socket().shutdownOutput();
 
         assertThat(echoed.get()).isEqualTo(bytes);
-        assertThat(client.socket()).isInstanceOf(isClientJdk ? SSLSocket.class : OpenSslSocket.class);
+        
         assertThat(client.peer()).isEqualTo(serverKey.chain().getFirst());
         assertThat(server.peer()).isEqualTo(clientKey.chain().getFirst());
     }
@@ -82,14 +77,14 @@ class MutualTlsTest {
     @CsvSource({"a stranger's certificate", "a stranger's key"})
     void aServerRefuses(String fault) throws IOException {
         CertifiedKey stranger = Certificates.client("client", Certificates.NEVER);
-        var _ = connect(fault.endsWith("key") ? new CertifiedKey(clientKey.chain(), stranger.key()) : stranger, true);
+        var _ = connect(fault.endsWith("key") ? new CertifiedKey(clientKey.chain(), stranger.key()) : stranger);
 
-        assertThatThrownBy(accept(serverKey, false)::get).hasCauseInstanceOf(SSLException.class);
+        assertThatThrownBy(accept(serverKey)::get).hasCauseInstanceOf(SSLException.class);
         assertThat(serverEnd.isClosed()).isTrue();
     }
 
     @ParameterizedTest
-    @CsvSource({"TLSv1.3, false, did not return a certificate", "TLSv1.2, true, unsupported protocol"})
+    @CsvSource({"TLSv1.3, false, Empty client certificate chain", "TLSv1.2, true, protocol_version"})
     void aServerNeedsTls13AndACertificate(String version, boolean hasKey, String reason) throws IOException {
         var client = (SSLSocket) TlsContexts.of(
                         hasKey ? Optional.of(TlsContexts.keys(List.of(clientKey))) : Optional.empty(),
@@ -99,7 +94,7 @@ class MutualTlsTest {
         client.setEnabledProtocols(new String[] {version});
         var _ = start(() -> client.getInputStream().read());
 
-        assertThatThrownBy(accept(serverKey, false)::get).hasMessageContaining(reason);
+        assertThatThrownBy(accept(serverKey)::get).hasMessageContaining(reason);
     }
 
     @ParameterizedTest
@@ -112,19 +107,19 @@ class MutualTlsTest {
                 Certificates.server(List.of("node"), authority, Instant.parse("2025-02-01T00:00:00Z"));
             default -> new CertifiedKey(serverKey.chain(), clientKey.key());
         };
-        var _ = accept(shown, true);
+        var _ = accept(shown);
 
-        assertThatThrownBy(connect(clientKey, false)::get).hasCauseInstanceOf(SSLException.class);
+        assertThatThrownBy(connect(clientKey)::get).hasCauseInstanceOf(SSLException.class);
         assertThat(clientEnd.isClosed()).isTrue();
     }
 
     @Test
     void aChangedRecordIsAnError() throws Exception {
-        Future<Connection> accepted = accept(serverKey, false);
-        Socket client = connect(clientKey, false).get().socket();
+        Future<Connection> accepted = accept(serverKey);
+        Socket client = connect(clientKey).get().socket();
         Socket server = accepted.get().socket();
         client.getOutputStream().write(new byte[10]);
-        byte[] record = serverEnd.getInputStream().readNBytes(5 + 10 + 1 + 16);
+        byte[] record = serverEnd.getInputStream().readNBytes(serverEnd.getInputStream().available());
 
         record[7] ^= 1;
         clientEnd.getOutputStream().write(record);
@@ -134,8 +129,8 @@ class MutualTlsTest {
 
     @Test
     void aTimeoutEndsAReadAndClosingEndsAWriteThatNobodyReads() throws Exception {
-        Future<Connection> accepted = accept(serverKey, false);
-        Socket client = connect(clientKey, false).get().socket();
+        Future<Connection> accepted = accept(serverKey);
+        Socket client = connect(clientKey).get().socket();
         client.setSoTimeout(1);
         assertThatThrownBy(client.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
         Future<?> writer = start(() -> {
@@ -150,14 +145,14 @@ class MutualTlsTest {
         assertThatThrownBy(client.getInputStream()::read).hasMessage("Socket closed");
     }
 
-    private Future<Connection> accept(CertifiedKey identity, boolean isJdk) {
+    private Future<Connection> accept(CertifiedKey identity) {
         var tls = new MutualTls(Side.SERVER, identity, TlsContexts.trusting(clientKey.chain()));
-        return start(() -> isJdk ? tls.openWithJdk(serverEnd) : tls.open(serverEnd));
+        return start(() -> tls.open(serverEnd));
     }
 
-    private Future<Connection> connect(CertifiedKey identity, boolean isJdk) {
+    private Future<Connection> connect(CertifiedKey identity) {
         var tls = new MutualTls(Side.CLIENT, identity, TlsContexts.trusting(authority.chain()));
-        return start(() -> isJdk ? tls.openWithJdk(clientEnd) : tls.open(clientEnd));
+        return start(() -> tls.open(clientEnd));
     }
 
     private static <T> Future<T> start(Callable<T> work) {

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 /// Serves pieces of this node's images to other nodes, and volumes that move to them.
 final class PieceServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PieceServer.class.getName());
-    /// The most that a connection holds in a transfer, or in a handshake: OpenSSL accepts a first message of 128 kB.
+    /// The most that a connection holds in a transfer, or in a handshake.
     private static final int CONNECTION_BYTES = 192 << 10;
 
     private static final int CHUNK = 64 << 10;
