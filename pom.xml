@@ -27,6 +27,7 @@
         <module>volumes</module>
         <module>proxy</module>
         <module>builder</module>
+        <module>manager</module>
         <module>node</module>
         <module>machines</module>
         <module>client</module>

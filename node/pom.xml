@@ -60,6 +60,11 @@
             <artifactId>panal-builder</artifactId>
             <version>${project.version}</version>
         </dependency>
+        <dependency>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-manager</artifactId>
+            <version>${project.version}</version>
+        </dependency>
     </dependencies>
 
     <profiles>

@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -35,7 +33,8 @@ class ArrowsTest {
             volumes    | core images kernel http containers
             proxy      | core images kernel network consensus
             builder    | core images kernel http containers buildkit
-            node       | core images kernel http network containers consensus volumes proxy builder
+            manager    | core kernel http containers consensus proxy
+            node       | core images kernel http network containers consensus volumes proxy builder manager
             client     | core compose kernel
             cli        | core compose kernel images machines client
             simulator  | core client cli
@@ -106,21 +105,6 @@ class ArrowsTest {
     }
 
     @Test
-    void nodeHasAtMost36000LinesAndNoPackageOfItExceeds5000() {
-        Map<Path, Integer> lines = Sources.ending(".java").stream()
-                .filter(source -> source.startsWith(Sources.ROOT.resolve("node/src/main")))
-                .collect(Collectors.toMap(
-                        Path::getParent, source -> Sources.lines(source).size(), Integer::sum));
-
-        assertThat(lines)
-                .isNotEmpty()
-                .allSatisfy((_, count) -> assertThat(count).isLessThanOrEqualTo(5000));
-        assertThat(lines.values().stream().mapToInt(Integer::intValue).sum())
-                .as("a subject that stands by itself gets a module")
-                .isLessThanOrEqualTo(36_000);
-    }
-
-    @Test
     void everyModuleHasCode() {
         for (String module : Code.MODULES) {
             assertThat(Sources.ROOT.resolve(module)).isDirectory();
@@ -142,6 +126,7 @@ class ArrowsTest {
         "volumes",
         "proxy",
         "builder",
+        "manager",
         "node",
         "node.engine",
         "machines",

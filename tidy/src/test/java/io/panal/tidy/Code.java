@@ -20,6 +20,7 @@ final class Code {
             "volumes",
             "proxy",
             "builder",
+            "manager",
             "node",
             "machines",
             "client",

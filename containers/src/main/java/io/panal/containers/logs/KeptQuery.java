@@ -18,7 +18,7 @@ public record KeptQuery(List<String> names, List<Id<Task>> except, Optional<LogQ
     }
 
     /// Only a search goes by names: anybody may name a service as another's id.
-    boolean selects(KeptTask task) {
+    public boolean selects(KeptTask task) {
         return names.isEmpty()
                 || names.contains(task.service().value())
                 || names.contains(task.id().value())

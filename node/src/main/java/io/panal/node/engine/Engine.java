@@ -89,7 +89,7 @@ import io.panal.node.usage.NodeUsages;
 import io.panal.node.usage.SwarmUsage;
 import io.panal.volumes.backup.Restic;
 import io.panal.volumes.docker.Carrier;
-import io.panal.volumes.docker.CarryCalls;
+import io.panal.node.engine.cluster.CarryCalls;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.panal.core.model.Problem;
 import io.panal.core.model.Secret;
 import io.panal.images.outside.Webhooks;
 import io.panal.kernel.time.Stopwatch;
-import io.panal.node.manager.ManagerRole;
+import io.panal.manager.runtime.ManagerRole;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

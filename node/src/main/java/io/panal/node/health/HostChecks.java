@@ -12,7 +12,7 @@ import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.SpareCarriers;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.kernel.time.Waits;
-import io.panal.node.manager.ChangeSignal;
+import io.panal.manager.runtime.ChangeSignal;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

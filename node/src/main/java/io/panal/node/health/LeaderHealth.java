@@ -13,7 +13,7 @@ import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.node.health.HealthQuestion.Reply;
-import io.panal.node.manager.ManagerRole;
+import io.panal.manager.runtime.ManagerRole;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

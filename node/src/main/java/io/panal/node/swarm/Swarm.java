@@ -13,7 +13,6 @@ import io.panal.core.store.View;
 import io.panal.http.access.Gate;
 import io.panal.kernel.time.Histogram;
 import io.panal.volumes.docker.Carrier;
-import io.panal.volumes.docker.CarryCalls;
 import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
 import java.time.Instant;
@@ -24,7 +23,7 @@ import java.util.Optional;
 /// [SwarmNode] implements it.
 ///
 /// An `HttpRefusal` contains the status and message for the user; other failures are answered with 500.
-public interface Swarm extends CarryCalls.Managers, Gate.State {
+public interface Swarm extends  Gate.State {
     /// Creates keys and certificates.
     KeyMaker keys();
 
@@ -47,7 +46,6 @@ public interface Swarm extends CarryCalls.Managers, Gate.State {
     Optional<View> copy();
 
     /// Sends a command to the leader, and waits until the change is committed. Call it only on a manager.
-    @Override
     Response submit(Command command) throws IOException;
 
     /// The swarm's part of `docker info`; answers even without a quorum.
@@ -74,7 +72,7 @@ public interface Swarm extends CarryCalls.Managers, Gate.State {
         throw new IOException("this node cannot ask node " + node);
     }
 
-    @Override
+    /// Has a node carry a volume, or list Docker's volumes if the request is empty. Only a manager may call this.
     default Carrier.Response askCarrier(Id<Node> node, Optional<Carrier.Carry> request)
             throws IOException, InterruptedException {
         return askAboutVolume(node, new VolumeInquiries.OfDocker(request)).requireDocker();

@@ -6,7 +6,7 @@ import io.panal.core.agent.Upward;
 import io.panal.core.member.Intent;
 import io.panal.core.member.Next.Wait;
 import io.panal.http.HttpRefusal;
-import io.panal.node.manager.ManagerRole;
+import io.panal.manager.runtime.ManagerRole;
 import io.panal.node.swarm.SwarmFiles.StoredIntent;
 import io.panal.node.swarm.SwarmMembership.State;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import io.panal.containers.logs.KeptQuery;
 import io.panal.containers.logs.KeptTask;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogReceiver;
-import io.panal.containers.logs.LogSearch;
+import io.panal.manager.logs.LogSearch;
 import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;

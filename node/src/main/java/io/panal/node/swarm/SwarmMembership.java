@@ -20,7 +20,7 @@ import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.kernel.time.Waits;
-import io.panal.node.manager.ChangeSignal;
+import io.panal.manager.runtime.ChangeSignal;
 import io.panal.node.swarm.MembershipFile.Details;
 import io.panal.node.swarm.SwarmFiles.StoredIntent;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.panal.node.swarm;
 
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogReceiver;
-import io.panal.containers.logs.LogSearch;
+import io.panal.manager.logs.LogSearch;
 import io.panal.core.model.Task;
 import java.io.IOException;
 import java.time.Duration;

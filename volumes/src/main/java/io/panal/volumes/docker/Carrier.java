@@ -60,7 +60,8 @@ public final class Carrier {
 
     /// @param newName the name on the other side
     public record Carry(String name, String newName, boolean isBack) {
-        String inPanal() {
+        /// Returns the name that the volume has in Panal, in either direction.
+        public String inPanal() {
             return isBack ? name : newName;
         }
     }
@@ -79,6 +80,14 @@ public final class Carrier {
             volumes = List.copyOf(volumes);
             error = Printable.line(error);
             containers = List.copyOf(containers);
+        }
+
+        /// Converts the fields that nodes exchange to the outcome of a request to carry one volume.
+        public CarryResult result() {
+            if (!error.isEmpty()) {
+                return new CarryResult.Failed(error);
+            }
+            return isChanged ? new CarryResult.Carried() : new CarryResult.AlreadyThere();
         }
 
         public static Response failed(String error) {

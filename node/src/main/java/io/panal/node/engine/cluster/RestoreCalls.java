@@ -15,7 +15,7 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.node.engine.formats.JsonBodies;
-import io.panal.node.manager.Ids;
+import io.panal.manager.runtime.Ids;
 import io.panal.node.swarm.Swarm;
 import io.panal.volumes.backup.Restic;
 import io.panal.volumes.keeper.VolumeInquiries;

@@ -1,8 +1,8 @@
 package io.panal.node.engine.cluster;
 
-import io.panal.containers.logs.LogHolders;
-import io.panal.containers.logs.LogSearch;
-import io.panal.containers.logs.LogSearch.Holder;
+import io.panal.manager.logs.LogHolders;
+import io.panal.manager.logs.LogSearch;
+import io.panal.manager.logs.LogSearch.Holder;
 import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.LogPlan;
 import io.panal.core.access.Operation;

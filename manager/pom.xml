@@ -1,0 +1,65 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>io.panal</groupId>
+        <artifactId>panal</artifactId>
+        <version>0.3.1</version>
+    </parent>
+    <artifactId>panal-manager</artifactId>
+    <name>Panal manager</name>
+
+    <dependencies>
+        <dependency>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-core</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-kernel</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-http</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-containers</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-consensus</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-proxy</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+    </dependencies>
+
+    <profiles>
+        <!-- A build without tests makes no such jar. -->
+        <profile>
+            <id>tests</id>
+            <activation>
+                <property>
+                    <name>!maven.test.skip</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>io.panal</groupId>
+                    <artifactId>panal-kernel</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
+</project>

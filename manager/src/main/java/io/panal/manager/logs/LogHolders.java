@@ -1,0 +1,115 @@
+package io.panal.manager.logs;
+
+import io.panal.containers.logs.KeptTask;
+import io.panal.core.agent.LogRetention;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import io.panal.core.store.Kind;
+import io.panal.core.store.View;
+import io.panal.kernel.time.Deadline;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// What a manager remembers of where logs are kept, so that it need not ask all nodes. None of it is stored: it
+/// sees tasks go, and asks each node once about the time before its last snapshot.
+public final class LogHolders {
+    private static final int SHOWN_MAX = 2 * LogRetention.LOGS_MAX;
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+
+    /// A removed task whose lines a client has got.
+    public record Shown(KeptTask task, Id<Node> node) {
+        public LogSearch.Holder holder() {
+            return new LogSearch.Holder(node, List.of(task.id().value()), true);
+        }
+    }
+
+    /// True if this manager has seen the task itself, and false if only the node says so.
+    private final Map<Id<Service>, Map<Id<Node>, Boolean>> holders = new HashMap<>();
+    private final Set<Id<Node>> surveyed = new HashSet<>();
+    private final Map<Id<Node>, Deadline> silent = new HashMap<>();
+    private final SequencedMap<String, Shown> shown = new LinkedHashMap<>();
+    private final Set<Id<Service>> older = new HashSet<>();
+
+    /// Requests share one survey.
+    final ReentrantLock surveying = new ReentrantLock();
+
+    public synchronized void applied(View before, Batch batch) {
+        for (Change change : batch.changes()) {
+            if (change instanceof Change.Delete(String kind, String id) && kind.equals(Kind.TASK.name())) {
+                before.tasks()
+                        .find(new Id<>(id))
+                        .filter(task -> task.status().containerStatus().isPresent()
+                                && before.services().find(task.serviceId()).isPresent())
+                        .ifPresent(task -> task.nodeId()
+                                .ifPresent(node -> nodes(task.serviceId()).put(node, true)));
+            }
+        }
+        for (Change change : batch.changes()) {
+            if (change instanceof Change.Delete(String kind, String id) && kind.equals(Kind.SERVICE.name())) {
+                holders.remove(new Id<Service>(id));
+                older.remove(new Id<Service>(id));
+            }
+        }
+    }
+
+    /// A snapshot does not say which tasks have gone before it.
+    public synchronized void restored(View view) {
+        surveyed.clear();
+        older.clear();
+        view.services().all().forEach(service -> older.add(service.id()));
+        holders.keySet().retainAll(older);
+    }
+
+    private Map<Id<Node>, Boolean> nodes(Id<Service> service) {
+        return holders.computeIfAbsent(service, _ -> new HashMap<>());
+    }
+
+    synchronized Map<Id<Node>, Boolean> of(Id<Service> service) {
+        return Map.copyOf(holders.getOrDefault(service, Map.of()));
+    }
+
+    synchronized boolean isOlder(Id<Service> service) {
+        return older.contains(service);
+    }
+
+    synchronized boolean needsSurvey(Id<Node> node) {
+        Deadline retry = silent.get(node);
+        return !surveyed.contains(node) && (retry == null || retry.isOver());
+    }
+
+    synchronized void surveyed(Id<Node> node, List<KeptTask> examples) {
+        surveyed.add(node);
+        examples.stream()
+                .map(KeptTask::service)
+                .filter(older::contains)
+                .forEach(service -> nodes(service).putIfAbsent(node, false));
+    }
+
+    synchronized void wasSilent(Id<Node> node) {
+        silent.put(node, Deadline.after(RETRY_DELAY));
+    }
+
+    synchronized void show(Shown task) {
+        shown.putLast(task.task().id().value(), task);
+        if (shown.size() > SHOWN_MAX) {
+            shown.pollFirstEntry();
+        }
+    }
+
+    /// Docker's client inspects the task of each line, and fails if there is none.
+    public synchronized Optional<Shown> shown(String task, View view) {
+        return Optional.ofNullable(shown.get(task))
+                .filter(found -> view.tasks().find(found.task().id()).isEmpty());
+    }
+}

@@ -1,0 +1,232 @@
+package io.panal.manager.logs;
+
+import io.panal.containers.logs.KeptQuery;
+import io.panal.containers.logs.KeptTask;
+import io.panal.containers.logs.LogQuery;
+import io.panal.containers.logs.LogReceiver;
+import io.panal.containers.logs.LogStream;
+import io.panal.containers.plan.LogPlan;
+import io.panal.core.agent.LogRetention;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.User;
+import io.panal.core.store.View;
+import io.panal.core.text.Printable;
+import io.panal.kernel.system.Held;
+import io.panal.kernel.system.Interrupts;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Finds and reads kept logs for a manager. Nodes may be dead, slow or hostile.
+public record LogSearch(LogHolders holders, Link link) {
+    private static final System.Logger LOG = System.getLogger(LogSearch.class.getName());
+    private static final int NODES_AT_ONCE = 100;
+    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
+    private static final LogReceiver NOBODY = (_, _, _) -> {};
+
+    /// The way to a node's [KeptLogs].
+    public interface Link {
+        void ask(Id<Node> node, KeptQuery query, LogReceiver receiver) throws IOException, InterruptedException;
+    }
+
+    /// A node to read from.
+    ///
+    /// @param ids ids of services or tasks
+    /// @param isExpected whether the output is incomplete without it
+    public record Holder(Id<Node> node, List<String> ids, boolean isExpected) {}
+
+    /// A node that was drained before it went down is off on purpose.
+    public List<Holder> of(Id<Service> service, View view) throws InterruptedException {
+        if (holders.isOlder(service)) {
+            try (var _ = Held.lockInterruptibly(holders.surveying)) {
+                survey(living(view).filter(holders::needsSurvey).toList(), List.of(), holders::surveyed);
+            }
+        }
+        List<Holder> found = new ArrayList<>();
+        holders.of(service)
+                .forEach((id, isSeen) -> view.nodes()
+                        .find(id)
+                        .filter(node -> !node.isDown()
+                                || (isSeen
+                                        && node.spec().availability() != Node.Availability.DRAIN
+                                        && !node.status().is(Node.Reason.LEFT)))
+                        .ifPresent(_ -> found.add(new Holder(id, List.of(service.value()), isSeen))));
+        return found;
+    }
+
+    /// Asks all nodes for removed services of this name or id.
+    public List<Holder> ofRemoved(String name, View view, Optional<User> user) throws InterruptedException {
+        List<Holder> found = new ArrayList<>();
+        survey(living(view).toList(), List.of(name), (node, examples) -> {
+            List<String> ids = examples.stream()
+                    .filter(task -> task.isVisible(user, view)
+                            && view.services().find(task.service()).isEmpty())
+                    .map(task -> task.service().value())
+                    .toList();
+            if (!ids.isEmpty()) {
+                found.add(new Holder(node, ids, true));
+            }
+        });
+        return found;
+    }
+
+    private static Stream<Id<Node>> living(View view) {
+        return view.nodes().all().stream().filter(node -> !node.isDown()).map(Node::id);
+    }
+
+    private void survey(List<Id<Node>> nodes, List<String> names, BiConsumer<Id<Node>, List<KeptTask>> answered)
+            throws InterruptedException {
+        var query = new KeptQuery(names, List.of(), Optional.empty());
+        for (int from = 0; from < nodes.size(); from += NODES_AT_ONCE) {
+            List<Id<Node>> group = nodes.subList(from, Math.min(nodes.size(), from + NODES_AT_ONCE));
+            try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+                List<Future<List<KeptTask>>> responses = scope.invokeAll(
+                        group.stream()
+                                .<Callable<List<KeptTask>>>map(node -> () -> examples(node, query))
+                                .toList(),
+                        SURVEY_TIMEOUT.toMillis(),
+                        TimeUnit.MILLISECONDS);
+                for (int i = 0; i < group.size(); i++) {
+                    if (responses.get(i).state() == Future.State.SUCCESS) {
+                        answered.accept(group.get(i), responses.get(i).resultNow());
+                    } else if (responses.get(i).isCancelled()) {
+                        holders.wasSilent(group.get(i));
+                    }
+                }
+            }
+        }
+    }
+
+    private List<KeptTask> examples(Id<Node> node, KeptQuery query) throws IOException, InterruptedException {
+        List<KeptTask> tasks = new ArrayList<>();
+        link.ask(node, query, new ByTask(task -> {
+            tasks.add(task);
+            return NOBODY;
+        }));
+        return tasks;
+    }
+
+    /// Where lines go.
+    ///
+    /// @param user empty for an administrator
+    /// @param receivers gives the receiver for the lines of an [origin][LogPlan#origin]
+    /// @param missing learns of each expected node that fails or stays silent, unless the client follows
+    public record Output(
+            Optional<User> user, Function<Map<String, String>, LogReceiver> receivers, Consumer<Id<Node>> missing) {}
+
+    /// Begins to read the logs of the tasks that the view does not list. Waits a moment for them, so that old
+    /// lines come first.
+    public void read(List<Holder> nodes, LogQuery lines, View view, Output output, Executor readers)
+            throws InterruptedException {
+        var done = new CountDownLatch(nodes.size());
+        for (Holder holder : nodes) {
+            readers.execute(() -> Interrupts.runOrReturn(() -> {
+                read(holder, lines, view, output);
+                done.countDown();
+            }));
+        }
+        boolean _ = done.await(1, TimeUnit.SECONDS);
+    }
+
+    private void read(Holder holder, LogQuery lines, View view, Output output) throws InterruptedException {
+        List<Id<Task>> listed = view.tasksOn(holder.node()).stream()
+                .filter(task -> holder.ids().contains(task.serviceId().value()) && isListed(task.id(), view))
+                .map(Task::id)
+                .toList();
+        var query = new KeptQuery(holder.ids(), listed, Optional.of(lines));
+        var receiver = new ByTask(task -> {
+            if (!query.selects(task) || isListed(task.id(), view) || !task.isVisible(output.user(), view)) {
+                return NOBODY;
+            }
+            holders.show(new LogHolders.Shown(task, holder.node()));
+            return output.receivers().apply(LogPlan.origin(holder.node(), task.service(), task.id()));
+        });
+        var reading = new FutureTask<>(() -> {
+            link.ask(holder.node(), query, receiver);
+            receiver.isPassing = true;
+            output.receivers().apply(Map.of()).pause();
+            return true;
+        });
+        Thread thread = Thread.ofVirtual().name("kept-log").start(reading);
+        try {
+            while (!thread.join(SILENCE_TIMEOUT) && (receiver.isPassing || receiver.wasHeard.getAndSet(false))) {}
+        } finally {
+            reading.cancel(true);
+        }
+        if (reading.state() != Future.State.SUCCESS && holder.isExpected() && !lines.follow()) {
+            String reason = reading.isCancelled()
+                    ? "no answer"
+                    : Printable.line(reading.exceptionNow().toString(), 200);
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    () -> "kept logs not read node=%s reason=%s".formatted(holder.node(), reason));
+            output.missing().accept(holder.node());
+        }
+    }
+
+    /// The tasks of a removed service are still in the state while they stop.
+    private static boolean isListed(Id<Task> task, View view) {
+        return view.tasks()
+                .find(task)
+                .flatMap(found -> view.services().find(found.serviceId()))
+                .isPresent();
+    }
+
+    /// Passes lines to the receiver of the task that was named last.
+    private static final class ByTask implements LogReceiver {
+        final AtomicBoolean wasHeard = new AtomicBoolean();
+        /// A slow client is no silent node.
+        volatile boolean isPassing;
+
+        private final Function<KeptTask, LogReceiver> receivers;
+        private LogReceiver current = NOBODY;
+        private int tasks;
+
+        ByTask(Function<KeptTask, LogReceiver> receivers) {
+            this.receivers = receivers;
+        }
+
+        @Override
+        public void task(KeptTask task) throws IOException {
+            if (++tasks > 2 * LogRetention.LOGS_MAX) {
+                throw new IOException("the node names more tasks than it may keep");
+            }
+            current = receivers.apply(task);
+            wasHeard.set(true);
+        }
+
+        @Override
+        public void attributes(String details) throws IOException {
+            current.attributes(details);
+        }
+
+        @Override
+        public void line(LogStream stream, Instant time, ByteBuffer text) throws IOException {
+            isPassing = true;
+            current.line(stream, time, text);
+            wasHeard.set(true);
+            isPassing = false;
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package io.panal.manager.runtime;
+
+import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.ExternalAuthority;
+import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.link.Enrollment;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+
+/// Admits nodes that present a valid join token of the cluster's state.
+final class Admissions implements Enrollment {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int EXTERNAL_CALLS_MAX = 8;
+    private static final String WRONG_TOKEN = "A valid join token is necessary to join this cluster";
+    private static final String NO_LEADER = "the swarm has no leader at the moment";
+
+    private final ClusterState state;
+    private final KnownRoot root;
+    private final ManagerRuntime runtime;
+    private final Supplier<Optional<String>> leaderAddress;
+    private final Optional<Identity> identity;
+    private final Semaphore externalCalls = new Semaphore(EXTERNAL_CALLS_MAX);
+
+    /// @param identity what this manager shows to an external CA
+    Admissions(
+            ClusterState state,
+            Optional<Identity> identity,
+            ManagerRuntime runtime,
+            Supplier<Optional<String>> leaderAddress) {
+        this.state = state;
+        this.identity = identity;
+        root = new KnownRoot(state);
+        this.runtime = runtime;
+        this.leaderAddress = leaderAddress;
+    }
+
+    /// During a rotation nodes still trust the former root, which has signed the next one.
+    @Override
+    public List<X509Certificate> roots() {
+        return root.certificate().stream().toList();
+    }
+
+    /// Every manager can check tokens, so callers without one are neither sent to the leader nor told its address.
+    @Override
+    public Optional<Verdict> refusal(String token) {
+        Optional<Cluster> cluster = state.view().cluster();
+        if (cluster.isEmpty()) {
+            return Optional.of(new Verdict.Later("this manager has not received the swarm's tokens yet"));
+        }
+        if (role(token, cluster.get().authority().joinTokens()).isPresent()) {
+            return Optional.empty();
+        }
+        // Without a leader the state, and its tokens, may be old.
+        return Optional.of(
+                runtime.isLeading() || leaderAddress.get().isPresent()
+                        ? new Verdict.Refused(WRONG_TOKEN)
+                        : new Verdict.Later(NO_LEADER));
+    }
+
+    @Override
+    public Verdict enroll(Applicant applicant) {
+        if (!runtime.isLeading()) {
+            return elsewhere();
+        }
+        Optional<Cluster> cluster = state.view().cluster();
+        if (cluster.isEmpty()) {
+            return new Verdict.Later("the swarm is being created");
+        }
+        Optional<NodeRole> role =
+                role(applicant.token(), cluster.get().authority().joinTokens());
+        if (role.isEmpty()) {
+            return new Verdict.Refused(WRONG_TOKEN);
+        }
+        if (!applicant.previous().isEmpty()) {
+            return readmit(applicant, role.get(), cluster.get());
+        }
+        Optional<Node.Arrival> arrival;
+        try {
+            arrival = arrival(applicant);
+        } catch (Codec.Malformed malformed) {
+            return new Verdict.Refused("cannot read the node's description: " + malformed.getMessage());
+        }
+        if (arrival.filter(said -> !ManagerRuntime.isAddress(said.address())).isPresent()) {
+            return new Verdict.Refused("the node's address is not an IP address");
+        }
+        int dataPathPort = cluster.get().addressing().dataPathPort();
+        Optional<Node.UsedPort> taken = arrival.stream()
+                .flatMap(said -> said.udpPorts().stream())
+                .filter(port -> port.number() == dataPathPort)
+                .findFirst();
+        if (taken.isPresent()) {
+            return new Verdict.Refused(
+                    "port %d/udp, which this swarm uses for overlay networks, is in use on the joining host by %s: free it, or create the swarm with another --data-path-port"
+                            .formatted(dataPathPort, taken.get().owner()));
+        }
+        // The id comes from the key, so a node that repeats its request gets the same id.
+        Id<Node> id = new Id<>(Ids.of(applicant.key()));
+        return admitted(
+                () -> ask(new Command.AdmitNode(id, model(role.get()), applicant.remoteAddress(), arrival)),
+                cluster.get(),
+                new NodeName(id.value(), role.get(), cluster.get().id().value()));
+    }
+
+    /// The token never changes the node's role, and a worker's token never brings a manager's certificate.
+    private Verdict readmit(Applicant applicant, NodeRole ofToken, Cluster cluster) {
+        Optional<Node> node = applicant
+                .previousName(roots())
+                .filter(name -> name.clusterId().equals(cluster.id().value()))
+                .flatMap(name -> state.view().nodes().find(new Id<>(name.nodeId())));
+        if (node.isEmpty()) {
+            return new Verdict.Refused(
+                    "the swarm does not know this node any more: run \"docker swarm leave --force\" here, and join as a new node");
+        }
+        return node.get().actsAsManager() && ofToken != NodeRole.MANAGER
+                ? new Verdict.Refused("this node is a manager: use the token of \"docker swarm join-token manager\"")
+                : certified(node.get(), cluster);
+    }
+
+    private static Optional<Node.Arrival> arrival(Applicant applicant) {
+        return Optional.of(applicant.arrival())
+                .filter(said -> !said.isEmpty())
+                .map(said -> Codec.JSON.read(said.getBytes(StandardCharsets.UTF_8), Node.Arrival.class));
+    }
+
+    private static Optional<NodeRole> role(String token, Cluster.JoinTokens tokens) {
+        Optional<JoinToken> shown = JoinToken.parse(token);
+        if (shown.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isManager =
+                JoinToken.parse(tokens.manager()).filter(shown.get()::sameAs).isPresent();
+        boolean isWorker =
+                JoinToken.parse(tokens.worker()).filter(shown.get()::sameAs).isPresent();
+        return isManager ? Optional.of(NodeRole.MANAGER) : isWorker ? Optional.of(NodeRole.WORKER) : Optional.empty();
+    }
+
+    private static Node.Role model(NodeRole role) {
+        return switch (role) {
+            case MANAGER -> Node.Role.MANAGER;
+            case WORKER -> Node.Role.WORKER;
+        };
+    }
+
+    @Override
+    public Verdict renew(NodeName peer) {
+        if (!runtime.isLeading()) {
+            return elsewhere();
+        }
+        Optional<Cluster> cluster = state.view().cluster();
+        Optional<Node> node = state.view().nodes().find(new Id<>(peer.nodeId()));
+        if (cluster.isEmpty()) {
+            return new Verdict.Later("the swarm is being created");
+        }
+        if (node.isEmpty()) {
+            return new Verdict.Refused("node %s no longer belongs to this swarm".formatted(peer.nodeId()));
+        }
+        return certified(node.get(), cluster.get());
+    }
+
+    private Verdict certified(Node node, Cluster cluster) {
+        String id = node.id().value();
+        NodeRole role = node.actsAsManager() ? NodeRole.MANAGER : NodeRole.WORKER;
+        return admitted(
+                () -> new Response.Done(id, 0, List.of()),
+                cluster,
+                new NodeName(id, role, cluster.id().value()));
+    }
+
+    /// An external CA signs before the admission, so that its failure leaves no node in the swarm's state.
+    private Verdict admitted(Supplier<Response> admission, Cluster cluster, NodeName name) {
+        Optional<ExternalAuthority> external = SwarmKeys.external(
+                cluster.authority(), cluster.spec().caConfig().externalCas(), identity);
+        if (external.isEmpty()) {
+            Duration validity = cluster.spec().caConfig().nodeCertExpiry().orElse(Authority.NODE_VALIDITY);
+            return verdict(
+                    admission.get(),
+                    new Verdict.Admitted(SwarmKeys.signer(cluster.authority()), name, validity, roots()));
+        }
+        return new Verdict.Delegated((request, key) -> {
+            if (!externalCalls.tryAcquire()) {
+                return new Verdict.Later("too many nodes are waiting for the external CA");
+            }
+            try {
+                var signed = new Verdict.Signed(external.get().issue(request, key, name), roots());
+                return state.view().cluster().map(Cluster::authority).equals(Optional.of(cluster.authority()))
+                        ? verdict(admission.get(), signed)
+                        : new Verdict.Later("the swarm's root or tokens have just changed");
+            } catch (IOException failed) {
+                return new Verdict.Refused(String.valueOf(failed.getMessage()));
+            } finally {
+                externalCalls.release();
+            }
+        });
+    }
+
+    private static Verdict verdict(Response response, Verdict granted) {
+        return switch (response) {
+            case Response.Done _ -> granted;
+            case Response.Refused(String reason) -> new Verdict.Refused(reason);
+            case Response.Denied(String reason) -> new Verdict.Refused(reason);
+            case Response.Conflict(String reason) -> new Verdict.Refused(reason);
+            case Response.NameTaken(String reason) -> new Verdict.Refused(reason);
+            case Response.Missing(String reason) -> new Verdict.Refused(reason);
+            case Response.Unsupported(String reason) -> new Verdict.Refused(reason);
+            case Response.OutOfSequence(String reason) -> new Verdict.Later(reason);
+            case Response.Unavailable(String reason) -> new Verdict.Later(reason);
+        };
+    }
+
+    private Verdict elsewhere() {
+        return leaderAddress.get().<Verdict>map(Verdict.Elsewhere::new).orElseGet(() -> new Verdict.Later(NO_LEADER));
+    }
+
+    private Response ask(Command command) {
+        try {
+            return runtime.ask(command, TIMEOUT);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return new Response.Unavailable("interrupted");
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.panal.manager.runtime;
+
+import io.panal.consensus.link.NodeConnections;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.kernel.netlink.TcpSockets;
+import io.panal.kernel.system.IcmpEcho;
+import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/// Tells the leader when the kernels of the nodes' hosts last answered, while one of them does not.
+///
+/// Checks the nodes' TCP connections every second. If a host is silent on them, it is also sent ICMP echo requests,
+/// several each second, so that packet loss does not look like a dead host. Hosts that block ICMP are judged by their
+/// connections alone.
+final class HostLiveness implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(HostLiveness.class.getName());
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    /// Longer than two unanswered TCP probes.
+    private static final Duration SILENCE_LIMIT = Duration.ofMillis(2_500);
+    private static final Duration ECHO_WAIT = Duration.ofMillis(250);
+
+    private final Id<Node> self;
+    private final NodeConnections connections;
+    private final Consumer<Map<Id<Node>, Duration>> listener;
+    private final Thread thread = LastingThreads.platform("kernels").unstarted(this::work);
+    private volatile boolean leads;
+    private volatile boolean closed;
+
+    /// @param listener receives how long ago each other node's host answered; must not block
+    HostLiveness(Id<Node> self, NodeConnections connections, Consumer<Map<Id<Node>, Duration>> listener) {
+        this.self = self;
+        this.connections = connections;
+        this.listener = listener;
+    }
+
+    void led() {
+        leads = true;
+        if (thread.getState() == Thread.State.NEW) {
+            thread.start();
+        }
+        LockSupport.unpark(thread);
+    }
+
+    void deposed() {
+        leads = false;
+    }
+
+    private void work() {
+        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
+            while (!closed) {
+                if (!leads) {
+                    LockSupport.park(this);
+                } else if (isAnySilent(peers(sockets))) {
+                    probeSilentHosts(sockets);
+                } else {
+                    LockSupport.parkNanos(this, PAUSE.toNanos());
+                }
+            }
+        } catch (IOException failure) {
+            LOG.log(
+                    Level.WARNING,
+                    () -> "cannot watch the kernels of nodes' hosts, only heartbeats count reason=" + failure);
+        }
+    }
+
+    private List<NodeConnections.Peer> peers(TcpSockets sockets) throws IOException {
+        return connections.peers(sockets).stream()
+                .filter(peer -> !peer.nodeId().equals(self.value()))
+                .toList();
+    }
+
+    private static boolean isAnySilent(List<NodeConnections.Peer> peers) {
+        return peers.stream().anyMatch(HostLiveness::isSilent);
+    }
+
+    private static boolean isSilent(NodeConnections.Peer peer) {
+        return peer.heard().compareTo(SILENCE_LIMIT) >= 0;
+    }
+
+    /// Repeats until all hosts have answered on their connections, or the connections are closed.
+    private void probeSilentHosts(TcpSockets sockets) throws IOException {
+        Map<InetAddress, Stopwatch> echoes = new HashMap<>();
+        Map<Id<Node>, Duration> longest = new TreeMap<>();
+        try (IcmpEcho asking = IcmpEcho.open(NetworkNamespace.ofProcess())) {
+            for (List<NodeConnections.Peer> peers = peers(sockets);
+                    isAnySilent(peers) && leads && !closed;
+                    peers = peers(sockets)) {
+                for (NodeConnections.Peer peer : peers) {
+                    if (isSilent(peer)) {
+                        asking.request(peer.address());
+                    }
+                }
+                LockSupport.parkNanos(this, ECHO_WAIT.toNanos());
+                asking.replies().forEach(address -> echoes.put(address, Stopwatch.started()));
+                Map<Id<Node>, Duration> answered = answered(peers, echoes);
+                listener.accept(answered);
+                answered.forEach((node, ago) -> longest.merge(node, ago, HostLiveness::later));
+            }
+        }
+        listener.accept(answered(peers(sockets), echoes));
+        longest.values().removeIf(ago -> ago.compareTo(SILENCE_LIMIT) < 0);
+        longest.forEach((node, ago) ->
+                LOG.log(Level.INFO, () -> "host does not answer node=%s for=%d ms".formatted(node, ago.toMillis())));
+    }
+
+    private static Duration later(Duration one, Duration other) {
+        return one.compareTo(other) > 0 ? one : other;
+    }
+
+    /// Returns the latest answer of each node's host.
+    private static Map<Id<Node>, Duration> answered(
+            List<NodeConnections.Peer> peers, Map<InetAddress, Stopwatch> echoes) {
+        Map<Id<Node>, Duration> answered = new TreeMap<>();
+        for (NodeConnections.Peer peer : peers) {
+            Stopwatch echo = echoes.get(peer.address());
+            Duration heard = echo != null && echo.elapsed().compareTo(peer.heard()) < 0 ? echo.elapsed() : peer.heard();
+            answered.merge(new Id<>(peer.nodeId()), heard, (one, other) -> one.compareTo(other) < 0 ? one : other);
+        }
+        return answered;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        LockSupport.unpark(thread);
+    }
+}

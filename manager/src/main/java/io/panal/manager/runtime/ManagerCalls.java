@@ -1,0 +1,154 @@
+package io.panal.manager.runtime;
+
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.link.ManagerServices;
+import io.panal.consensus.link.NodeSession;
+import io.panal.consensus.log.ChangeResult;
+import io.panal.consensus.log.Member;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.Id;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Answers the requests of other nodes to this manager.
+///
+/// A forwarded request is one byte for its kind and then its content: a command, a question for the version of the
+/// leader's state or for the swarm's health, or a request for a stream from a node.
+final class ManagerCalls implements ManagerServices {
+    static final byte COMMAND = 1;
+    static final byte VERSION = 2;
+    static final byte RELAY = 3;
+    static final byte HEALTH = 4;
+
+    private final ClusterState state;
+    private final ManagerRuntime runtime;
+    private final Supplier<Optional<String>> leaderAddress;
+    private final Lead lead;
+
+    /// What this manager does as the log's leader.
+    interface Lead {
+        /// Confirms with the other managers that this one leads now.
+        boolean isConfirmed(Duration timeout) throws InterruptedException;
+
+        /// Tells the other managers at once what is committed: the one that asked waits until its state has it.
+        void announceCommits();
+
+        /// See [ManagerRole#askLeader].
+        default byte[] respond(byte[] question) {
+            return new byte[1];
+        }
+    }
+
+    ManagerCalls(ClusterState state, ManagerRuntime runtime, Supplier<Optional<String>> leaderAddress, Lead lead) {
+        this.state = state;
+        this.runtime = runtime;
+        this.leaderAddress = leaderAddress;
+        this.lead = lead;
+    }
+
+    @Override
+    public ManagerServices.Reception sessionOpened(NodeSession session) {
+        if (!runtime.isLeading()) {
+            return leaderAddress
+                    .get()
+                    .<ManagerServices.Reception>map(ManagerServices.Reception.Elsewhere::new)
+                    .orElseGet(() -> new ManagerServices.Reception.Refused("the swarm has no leader at the moment"));
+        }
+        return new ManagerServices.Reception.Accepted();
+    }
+
+    @Override
+    public void sessionMessage(NodeSession session, byte[] message) {
+        runtime.received(session, message);
+    }
+
+    @Override
+    public void sessionClosed(NodeSession session, String reason) {
+        runtime.sessionClosed(session);
+    }
+
+    @Override
+    public Optional<byte[]> forwarded(NodeName peer, byte[] request, Duration left) {
+        if (!runtime.isLeading()) {
+            return Optional.empty();
+        }
+        if (request[0] == VERSION) {
+            return version(left);
+        }
+        byte[] content = new byte[request.length - 1];
+        System.arraycopy(request, 1, content, 0, content.length);
+        return Optional.of(
+                switch (request[0]) {
+                    case COMMAND -> Codec.BINARY.write(ask(Codec.BINARY.read(content, Command.class), left));
+                    case HEALTH -> lead.respond(content);
+                    case RELAY -> relay(Codec.BINARY.read(content, StreamRelays.Order.class));
+                    default ->
+                        Codec.BINARY.write(new Response.Unsupported(
+                                "a request of unknown kind %d; do all managers run the same version?"
+                                        .formatted(request[0])));
+                });
+    }
+
+    /// @return empty if this manager is no longer the leader: its state may be old
+    private Optional<byte[]> version(Duration left) {
+        try {
+            if (!lead.isConfirmed(left)) {
+                return Optional.empty();
+            }
+            long version = state.view().version();
+            lead.announceCommits();
+            return Optional.of(ByteBuffer.allocate(Long.BYTES).putLong(version).array());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    /// @return one byte, so that the answer is never empty, and then the reason for a refusal
+    private byte[] relay(StreamRelays.Order order) {
+        Optional<NodeSession> from = runtime.sessionOf(order.node());
+        Optional<NodeSession> to = runtime.sessionOf(order.asker());
+        if (from.isEmpty() || to.isEmpty()) {
+            return "!node %s is not connected to the leader"
+                    .formatted(order.node())
+                    .getBytes(StandardCharsets.UTF_8);
+        }
+        StreamRelays.relay(from.get(), to.get(), order);
+        return new byte[1];
+    }
+
+    private Response ask(Command command, Duration left) {
+        try {
+            Response response = runtime.ask(command, left);
+            lead.announceCommits();
+            return response;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return new Response.Unavailable("interrupted");
+        }
+    }
+
+    @Override
+    public Optional<NodeRole> roleOf(String nodeId) {
+        return state.view()
+                .nodes()
+                .find(new Id<>(nodeId))
+                .map(node -> node.actsAsManager() ? NodeRole.MANAGER : NodeRole.WORKER);
+    }
+
+    @Override
+    public ChangeResult voteRequested(Member joiner, int newestKey) throws InterruptedException {
+        return runtime.voteRequested(joiner, newestKey);
+    }
+
+    @Override
+    public boolean isLeading() {
+        return runtime.isLeading();
+    }
+}

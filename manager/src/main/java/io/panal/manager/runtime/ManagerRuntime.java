@@ -1,0 +1,745 @@
+package io.panal.manager.runtime;
+
+import static java.lang.System.Logger.Level.DEBUG;
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.consensus.actor.ActorLoop;
+import io.panal.consensus.link.NodeLog;
+import io.panal.consensus.link.NodeSession;
+import io.panal.consensus.log.ChangeResult;
+import io.panal.consensus.log.Consensus;
+import io.panal.consensus.log.Member;
+import io.panal.consensus.log.Submission;
+import io.panal.core.SteadyTime;
+import io.panal.core.agent.Assignments;
+import io.panal.core.agent.Downward;
+import io.panal.core.agent.LastOrders;
+import io.panal.core.agent.LoadReport;
+import io.panal.core.agent.Report;
+import io.panal.core.agent.Upward;
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.codec.Codec;
+import io.panal.core.decision.DecisionTexts;
+import io.panal.core.health.ClockSkew;
+import io.panal.core.health.Neighbours;
+import io.panal.core.health.Observation;
+import io.panal.core.manager.Manager;
+import io.panal.core.manager.ManagerEffect;
+import io.panal.core.manager.ManagerEvent;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
+import io.panal.core.manager.scaler.LoadHistory;
+import io.panal.core.manager.turn.Limits;
+import io.panal.core.member.SessionAdmission;
+import io.panal.core.model.Guest;
+import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Voters;
+import io.panal.core.sharing.NodeWord;
+import io.panal.core.store.Batch;
+import io.panal.core.store.View;
+import io.panal.core.traffic.RouteHistory;
+import io.panal.core.traffic.RouteTraffic;
+import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Histogram;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.kernel.time.Waits;
+import java.net.InetAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/// Carries out what the manager's actor decides, and passes it requests and messages.
+///
+/// Every manager has one; it is active while this node leads.
+public final class ManagerRuntime implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ManagerRuntime.class.getName());
+    /// The names of the leader's two workers in [Waits].
+    public static final String ACTOR = "manager";
+
+    public static final String COMMITS = "log";
+
+    private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
+    private static final int KEY_SEED_BYTES = 32;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration VOTE_TIMEOUT = Duration.ofSeconds(2);
+
+    /// From a proposal on: so short that a leader hardly ever loses its majority within it.
+    private static final Duration BUSY = Duration.ofMillis(100);
+
+    // All of these count memory, as Codec.measure does.
+
+    /// For the messages of all nodes together, from their decoding until an actor's mailbox has room for them.
+    private static final int DECODED_BYTES_MAX = Codec.MEMORY_BYTES_MAX * 3 / 2;
+
+    /// The description of a host with thousands of routes lists all of them.
+    private static final int HELLO_BYTES_MAX = 1 << 20;
+
+    /// The record stays in the state as long as the container exists.
+    private static final int ATTACHMENT_BYTES_MAX = 16 << 10;
+
+    /// Enough for ten thousand volumes.
+    private static final int VOLUMES_BYTES_MAX = 12 << 20;
+
+    /// An image has some dozens of layers, and a node asks about some hundreds of images at a time.
+    private static final int IMAGES_BYTES_MAX = 1 << 20;
+
+    /// A node with fenced tasks decodes so much without waiting for other nodes: enough to ask for its leases.
+    private static final int LEASES_BYTES_MAX = 256 << 10;
+    /// Enough for all routes of a swarm.
+    private static final int LOAD_BYTES_MAX = 1 << 20;
+
+    /// Limits one node's open requests, so that it cannot fill the leader's queue.
+    private static final int REQUESTS_PER_NODE = 200;
+
+    /// The limit for one request, which stays in memory while it waits; the node repeats the rest.
+    private static final int DROPS_MAX = 200;
+
+    private static final int ID_CHARACTERS_MAX = 64;
+    private static final int ADDRESS_CHARACTERS_MAX = 64;
+
+    private static final String NOT_LEADER = "this manager is no longer the leader";
+
+    static final String OVERLOADED = "the leader has more waiting than it can handle: try again later";
+
+    /// A node's message waits so long for room in a mailbox. Then its session ends, and the next one begins with
+    /// the node's full state.
+    public static final Duration ROOM_TIMEOUT = Duration.ofMinutes(1);
+
+    private final Id<Node> self;
+    private final ClusterState state;
+    private final Log log;
+    private final ActorLoop<ManagerEvent, ManagerEffect> loop;
+    private final SharingRuntime sharing;
+    private final MemberWork members;
+    private final SharedLiveness liveness;
+    private final Backpressure backpressure;
+    private final TurnWatchdog watchdog;
+    private final SessionAdmission admission;
+    private final Stopwatch uptime = Stopwatch.started();
+    private final SecureRandom random = new SecureRandom();
+    private final AtomicLong requests = new AtomicLong();
+    private final Map<Long, ArrayBlockingQueue<Response>> waiting = new ConcurrentHashMap<>();
+    private final Map<String, SessionOrders> sessions = new ConcurrentHashMap<>();
+    private final Map<Id<Node>, Integer> openRequests = new ConcurrentHashMap<>();
+    private final Map<NodeSession, Opened> opened = new ConcurrentHashMap<>();
+    private final Map<Id<Node>, NodeSession> newest = new ConcurrentHashMap<>();
+    private final ExecutorService blockingWork = Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("leader-", 0).factory());
+    /// Fair, so that a sender of much cannot keep the others out.
+    private final Semaphore decoded = new Semaphore(DECODED_BYTES_MAX, true);
+
+    private final NodeLog nodeLog = new NodeLog(LOG);
+    private final Histogram transactions = new Histogram();
+    private final Histogram turnCpuTimes = new Histogram();
+    private final AtomicReference<Neighbours> neighbours = new AtomicReference<>(new Neighbours(View.EMPTY));
+    private volatile Stamp stamp = new Stamp(Instant.EPOCH, Duration.ZERO);
+    private volatile Optional<Waits.Work> commit = Optional.empty();
+    private volatile long leadingTerm;
+    private volatile Map<Id<Service>, String> quarantined = Map.of();
+    private volatile Map<Id<Service>, LoadHistory> loads = Map.of();
+    private volatile Map<RouteTraffic.Key, RouteHistory> traffic = Map.of();
+    private volatile Deadline busy = Deadline.after(Duration.ZERO);
+
+    /// A node's session and the orders last sent on it; only the actor's thread sends orders.
+    private record SessionOrders(NodeSession node, LastOrders last) {}
+
+    /// The time of the last batch, and how far it was ahead of the clock.
+    private record Stamp(Instant time, Duration ahead) {
+        Instant timeAt(Instant clock) {
+            return new SteadyTime(time, ahead).at(clock);
+        }
+    }
+
+    /// How the leader changes the log and its members.
+    interface Log {
+        /// @param outcome must not block
+        void submit(long term, byte[] entry, Consumer<Submission> outcome);
+
+        /// Empty until the log is open.
+        Optional<Consensus> member();
+
+        /// Why nothing can be stored now, in a sentence for a user; empty if storing works.
+        Optional<String> shortage();
+    }
+
+    /// @param told only the thread of the session's present message uses it, and the clock
+    private record Opened(
+            Id<Node> node, String session, ClockSkew clock, AtomicReference<Downward.Surroundings> told) {}
+
+    ManagerRuntime(Id<Node> self, ClusterState state, Log log, Consumer<String> broken) {
+        this.self = self;
+        this.state = state;
+        this.log = log;
+        this.liveness = new SharedLiveness(state, this::findSession);
+        this.backpressure = new Backpressure(state, liveness);
+        ActorLoop.Timekeeping<ManagerEvent> timekeeping =
+                new ActorLoop.Timekeeping<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new);
+        this.loop = new ActorLoop<>(
+                        ACTOR,
+                        new Manager(Limits.DEFAULT, liveness)
+                                .useCpuClock(() -> Duration.ofNanos(ActorLoop.readCpuNanos())),
+                        timekeeping,
+                        this::perform,
+                        broken)
+                .recordCpuTimesIn(turnCpuTimes)
+                .start();
+        this.members = new MemberWork(log::member, loop::tell);
+        this.admission = new SessionAdmission(self);
+        this.sharing = new SharingRuntime(state, this::findSession, broken);
+        this.watchdog = new TurnWatchdog(this, loop, log, liveness);
+        watchdog.start();
+    }
+
+    private Optional<NodeSession> findSession(String session) {
+        return Optional.ofNullable(sessions.get(session)).map(SessionOrders::node);
+    }
+
+    boolean isLeading() {
+        return leadingTerm > 0;
+    }
+
+    /// Whether this manager leads and has committed a change a moment ago.
+    boolean hasJustCommitted() {
+        return isLeading() && !busy.isOver();
+    }
+
+    /// The term in which this manager leads; 0 if it does not.
+    long term() {
+        return leadingTerm;
+    }
+
+    void led(long term, Duration idleTime) {
+        loads = Map.of();
+        traffic = Map.of();
+        quarantined = Map.of();
+        LOG.log(
+                INFO,
+                () -> "leading term=%d version=%d idle=%dms"
+                        .formatted(term, state.view().version(), idleTime.toMillis()));
+        Voters _ = members.observe();
+        loop.tell(new ManagerEvent.Led(term, state.view(), self, randomNumbers(), idleTime));
+        // This comes last, because the actor refuses a command that overtakes this event.
+        leadingTerm = term;
+    }
+
+    private ManagerEvent.Chance randomNumbers() {
+        byte[] bits = new byte[KEY_SEED_BYTES];
+        random.nextBytes(bits);
+        return new ManagerEvent.Chance(random.nextLong(), Base64.getEncoder().encodeToString(bits));
+    }
+
+    void deposed() {
+        if (isLeading()) {
+            leadingTerm = 0;
+            commit.ifPresent(Waits.Work::close);
+            LOG.log(INFO, "no longer leading");
+            loop.tell(new ManagerEvent.Deposed());
+            for (SessionOrders recipient : List.copyOf(sessions.values())) {
+                recipient.node().close(NOT_LEADER);
+            }
+        }
+    }
+
+    Voters observeMembers() {
+        return members.observe();
+    }
+
+    /// Passes a node's request for a vote to the actor, and waits a moment for the result.
+    ChangeResult voteRequested(Member joiner, int newestKey) throws InterruptedException {
+        Id<Node> node = new Id<>(joiner.nodeId());
+        if (!isLeading()) {
+            return new ChangeResult.NotLeader(Optional.empty());
+        }
+        if (!state.view().nodes().find(node).flatMap(Node::managerAddress).equals(Optional.of(joiner.address()))
+                && !(ask(new Command.EnlistMember(node, joiner.address()), TIMEOUT) instanceof Response.Done)) {
+            return new ChangeResult.Failed("the leader could not store its address");
+        }
+        Predicate<View> votes = view -> view.nodes()
+                .find(node)
+                .flatMap(stored -> stored.membership().member())
+                .filter(logId -> logId.member().equals(joiner.id()))
+                .isPresent();
+        return loop.offer(new ManagerEvent.MemberOffered(node, joiner.id(), newestKey), 0, VOTE_TIMEOUT)
+                        && state.await(votes, VOTE_TIMEOUT)
+                ? new ChangeResult.Done()
+                : new ChangeResult.Failed(members.reasonNotAdded(joiner));
+    }
+
+    /// @param ago how long ago the kernels of other nodes' hosts answered
+    void kernelsAnswered(Map<Id<Node>, Duration> ago) {
+        loop.tell(new ManagerEvent.KernelsAnswered(ago));
+    }
+
+    /// @return `Unavailable` if there was no answer in time: the command may or may not have been carried out
+    Response ask(Command command, Duration timeout) throws InterruptedException {
+        Optional<String> full = log.shortage();
+        if (full.isPresent()) {
+            return new Response.Unavailable(full.get());
+        }
+        long request = requests.incrementAndGet();
+        ArrayBlockingQueue<Response> response = new ArrayBlockingQueue<>(1);
+        waiting.put(request, response);
+        try {
+            if (watchdog.isResigning()) {
+                return Responses.RESIGNING;
+            }
+            Deadline end = Deadline.after(timeout);
+            Optional<Id<Node>> demoted = demotedBy(command, state.view());
+            if (demoted.isPresent() && members.isNeeded(demoted.get())) {
+                return isLeading() ? Responses.LOSS_OF_QUORUM : Responses.NO_LEADER;
+            }
+            if (!loop.offer(new ManagerEvent.Asked(request, command), 0, timeout)) {
+                return new Response.Unavailable(OVERLOADED);
+            }
+            Optional<Response> given =
+                    Optional.ofNullable(response.poll(end.left().toNanos(), TimeUnit.NANOSECONDS));
+            return given.orElseGet(
+                    () -> watchdog.isStuck() ? Responses.STUCK : new Response.Unavailable("context deadline exceeded"));
+        } finally {
+            waiting.remove(request);
+        }
+    }
+
+    /// Responds to all waiting requests in place of the stuck actor.
+    void failWaitingRequests() {
+        for (ArrayBlockingQueue<Response> response : waiting.values()) {
+            boolean _ = response.offer(Responses.STUCK);
+        }
+    }
+
+    static Optional<Id<Node>> demotedBy(Command command, View view) {
+        return command instanceof Command.UpdateNode update && update.spec().role() == Node.Role.WORKER
+                ? view.nodes().find(update.id()).filter(Node::isManager).map(Node::id)
+                : Optional.empty();
+    }
+
+    /// Handles a node's message; messages of one session come in order. Waits while the leader is behind, which
+    /// slows the node down.
+    void received(NodeSession from, byte[] message) {
+        Id<Node> node = new Id<>(from.peer().nodeId());
+        if (backpressure.isDegraded(from) && !loop.isCongested() && !watchdog.isStuck()) {
+            from.close("the leader has dropped messages while it was behind");
+            return;
+        }
+        try {
+            Codec.Measured measured = Codec.BINARY.measure(message);
+            int bytes = measured.memoryBytes();
+            Backpressure.Room room = timeout -> decoded.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            boolean hasRoom = room.tryAcquire(Duration.ZERO);
+            boolean isExempt = !hasRoom && bytes <= LEASES_BYTES_MAX && backpressure.holdsLeases(from);
+            if (!hasRoom && !isExempt && !backpressure.await(from, room)) {
+                return;
+            }
+            try {
+                handle(from, node, measured.read(Upward.class), bytes);
+            } finally {
+                decoded.release(isExempt ? 0 : bytes);
+            }
+        } catch (RuntimeException malformed) {
+            nodeLog.log(WARNING, "message refused node=" + node, () -> "reason=" + malformed.getMessage());
+            from.close("a message cannot be read: do all nodes run the same version?");
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            from.close("this manager stops");
+        }
+    }
+
+    /// @return false if the event is dropped, and the session ends now or later
+    private boolean pass(NodeSession from, ManagerEvent event, int bytes) throws InterruptedException {
+        return backpressure.enqueue(from, timeout -> loop.offer(event, bytes, timeout));
+    }
+
+    /// @param bytes what the message takes in memory
+    private void handle(NodeSession from, Id<Node> node, Upward content, int bytes) throws InterruptedException {
+        if (content instanceof Upward.Hello hello) {
+            if (bytes > HELLO_BYTES_MAX || opened.containsKey(from) || !isAddress(hello.address())) {
+                from.close("a session has one greeting, of at most %d KiB, with an IP address"
+                        .formatted(HELLO_BYTES_MAX >> 10));
+                return;
+            }
+            openSession(from, node, hello, bytes);
+            return;
+        }
+        Opened session = opened.get(from);
+        if (session == null) {
+            from.close("a session must begin with a greeting");
+            return;
+        }
+        switch (content) {
+            case Upward.Hello _ -> throw new IllegalStateException("greeted above");
+            case Upward.Heartbeat(Optional<Instant> clock) -> {
+                liveness.onHeartbeat(node);
+                clock.ifPresent(time -> tellSurroundings(from, session, time));
+                synchronized (admission) {
+                    admission.heartbeatReceived(node, session.session(), Instant.EPOCH.plus(uptime.elapsed()));
+                }
+                pass(from, new ManagerEvent.HeartbeatReceived(node, session.session()), bytes);
+            }
+            case Upward.OfMembership(Membership.Report report) -> {
+                follow(node, report);
+                pass(from, new ManagerEvent.MembershipReported(node, session.session(), report), bytes);
+            }
+            case Upward.Reports(List<Report> reports) ->
+                pass(from, new ManagerEvent.Reported(node, session.session(), reports), bytes);
+            case Upward.OfVolumes _
+            when bytes > VOLUMES_BYTES_MAX ->
+                from.close("a node's reports about volumes may have at most %d KiB".formatted(VOLUMES_BYTES_MAX >> 10));
+            case Upward.OfVolumes(VolumeReports reports) ->
+                pass(from, new ManagerEvent.VolumesReported(node, session.session(), reports), bytes);
+            case Upward.OfLoad _
+            when bytes > LOAD_BYTES_MAX ->
+                nodeLog.log(WARNING, "message about load refused, too long node=" + node, () -> "bytes=" + bytes);
+            case Upward.OfLoad(LoadReport report) ->
+                pass(from, new ManagerEvent.LoadReported(node, session.session(), report), bytes);
+            case Upward.OfLeases(var request) -> {
+                var event = new ManagerEvent.LeasesRequested(node, session.session(), request);
+                liveness.onRequest(event);
+                pass(from, event, bytes);
+            }
+            case Upward.Connected(long generation) ->
+                pass(from, new ManagerEvent.Connected(node, session.session(), generation), bytes);
+            case Upward.Hosts hosts
+            when bytes > ATTACHMENT_BYTES_MAX ->
+                from.send(Codec.BINARY.write(new Downward.Hosted(
+                        hosts.guest(),
+                        400,
+                        "a container's names on a network may take at most %d KiB, which is about 150 names: give it fewer aliases"
+                                .formatted(ATTACHMENT_BYTES_MAX >> 10))));
+            case Upward.Hosts hosts -> runRequest(from, node, () -> attachContainer(from, node, hosts));
+            case Upward.Drops(List<Id<Guest>> guests) -> {
+                List<Id<Guest>> some = guests.stream()
+                        .filter(guest -> guest.value().length() <= ID_CHARACTERS_MAX)
+                        .limit(DROPS_MAX)
+                        .toList();
+                runRequest(from, node, () -> detachContainers(node, some));
+            }
+            case Upward.OfImages _
+            when bytes > IMAGES_BYTES_MAX ->
+                nodeLog.log(WARNING, "message about images refused, too long node=" + node, () -> "bytes=" + bytes);
+            case Upward.OfImages(NodeWord word) -> {
+                if (!sharing.received(node, session.session(), word, bytes)) {
+                    from.close(OVERLOADED);
+                }
+            }
+            case Upward.Farewell _ ->
+                runRequest(from, node, () -> carryOutAndRelease(from, new Command.FarewellNode(node)));
+            case Upward.Pausing(boolean isFailure) -> {
+                boolean isPassed = pass(from, new ManagerEvent.Paused(node, session.session()), bytes);
+                if (isPassed && isFailure) {
+                    from.send(Codec.BINARY.write(new Downward.Released()));
+                } else if (isPassed) {
+                    runRequest(from, node, () -> carryOutAndRelease(from, new Command.AnnounceStop(node)));
+                }
+            }
+            case Upward.Parting _ -> runRequest(from, node, () -> carryOutAndRelease(from, new Command.PartNode(node)));
+        }
+    }
+
+    private void tellSurroundings(NodeSession to, Opened session, Instant clock) {
+        View view = state.view();
+        Duration ahead = session.clock().measure(clock, Instant.now());
+        view.nodes()
+                .find(session.node())
+                .map(node -> neighbours.updateAndGet(known -> known.of(view)).around(node, to.remoteAddress(), ahead))
+                .filter(next -> !next.equals(session.told().getAndSet(next)))
+                .ifPresent(next -> to.send(Codec.BINARY.write(next)));
+    }
+
+    /// The state for [io.panal.core.health.Problems]. It needs nothing of the actor, which may be stuck.
+    Observation observe() {
+        Instant now = Instant.now();
+
+        return new Observation(
+                state.view(),
+                self,
+                now,
+                Duration.between(now, stamp.timeAt(now)),
+                quarantined,
+                isLeading() ? traffic : Map.of());
+    }
+
+    /// Returns the time that a turn would have now.
+    Instant leaderTime() {
+        return stamp.timeAt(Instant.now());
+    }
+
+    /// Runs a node's request on its own thread. Closes the session if the node has too many requests open, so that
+    /// others are still served.
+    private void runRequest(NodeSession from, Id<Node> node, Runnable work) {
+        if (openRequests.merge(node, 1, Integer::sum) > REQUESTS_PER_NODE) {
+            requestEnded(node);
+            from.close("%d requests of this node are waiting already: try again later".formatted(REQUESTS_PER_NODE));
+            return;
+        }
+        blockingWork.execute(() -> {
+            try {
+                work.run();
+            } finally {
+                requestEnded(node);
+            }
+        });
+    }
+
+    private void requestEnded(Id<Node> node) {
+        openRequests.computeIfPresent(node, (_, waiting) -> waiting == 1 ? null : waiting - 1);
+    }
+
+    /// Checks that a node's address is an IP address, because all nodes receive it.
+    static boolean isAddress(String text) {
+        try {
+            // The zone of an IPv6 address may have any number of digits.
+            return text.isEmpty()
+                    || (text.length() <= ADDRESS_CHARACTERS_MAX
+                            && !InetAddress.ofLiteral(text).isAnyLocalAddress());
+        } catch (IllegalArgumentException none) {
+            return false;
+        }
+    }
+
+    private void openSession(NodeSession from, Id<Node> node, Upward.Hello hello, int bytes)
+            throws InterruptedException {
+        String session = Ids.fresh();
+        Optional<Downward.Taken> taken;
+        synchronized (admission) {
+            taken = state.view()
+                    .nodes()
+                    .find(node)
+                    .flatMap(known -> admission.opened(known, session, hello, Instant.EPOCH.plus(uptime.elapsed())));
+        }
+        if (taken.isPresent()) {
+            if (taken.get().isAlive()) {
+                nodeLog.log(
+                        WARNING,
+                        "refused a second host with the identity of node=" + node,
+                        () -> "address=" + from.remoteAddress());
+            }
+            from.send(Codec.BINARY.write(taken.get()));
+            from.close("another host may have this node's identity");
+            return;
+        }
+        sessions.put(
+                session,
+                new SessionOrders(
+                        from, new LastOrders(hello.description().engine().engineVersion())));
+        opened.put(from, new Opened(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
+        newest.put(node, from);
+        // This manager led when the session was accepted, and lost the lead before the node's hello: the session
+        // was not closed with the others.
+        if (!isLeading()) {
+            from.close(NOT_LEADER);
+            return;
+        }
+        liveness.onHeartbeat(node);
+        from.send(Codec.BINARY.write(new Downward.Welcome(session)));
+        String address = hello.address().isEmpty() ? from.remoteAddress() : hello.address();
+        pass(from, new ManagerEvent.SessionOpened(node, session, hello.description(), address, hello.report()), bytes);
+        hello.report().ifPresent(report -> follow(node, report));
+    }
+
+    /// The node's record cannot tell the log a manager's new address, because writing it may need that manager.
+    private void follow(Id<Node> node, Membership.Report report) {
+        if (!report.managerAddress().isEmpty()
+                && !node.equals(self)
+                && state.view().nodes().find(node).filter(Node::actsAsManager).isPresent()
+                && log.shortage().isEmpty()) {
+            log.member().ifPresent(consensus -> consensus.follow(node.value(), report.managerAddress()));
+        }
+    }
+
+    private void attachContainer(NodeSession from, Id<Node> node, Upward.Hosts request) {
+        Command command = new Command.HostGuest(
+                request.guest(),
+                node,
+                request.container(),
+                request.network(),
+                request.names(),
+                request.address(),
+                request.disablesIpv6());
+        try {
+            Response response = ask(command, TIMEOUT);
+            from.send(Codec.BINARY.write(response(request.guest(), response)));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// The request is repeated while the orders contain the attachments, so the answer is not needed.
+    private void detachContainers(Id<Node> node, List<Id<Guest>> guests) {
+        try {
+            Response response = ask(new Command.DropGuests(node, guests), TIMEOUT);
+            LOG.log(DEBUG, () -> "containers detached from networks node=%s answer=%s".formatted(node, response));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static Downward.Hosted response(Id<Guest> guest, Response response) {
+        return switch (response) {
+            case Response.Done _ -> new Downward.Hosted(guest, 200, "");
+            case Response.Missing(String reason) -> new Downward.Hosted(guest, 404, reason);
+            case Response.Conflict(String reason) -> new Downward.Hosted(guest, 409, reason);
+            case Response.NameTaken(String reason) -> new Downward.Hosted(guest, 409, reason);
+            case Response.Denied(String reason) -> new Downward.Hosted(guest, 403, reason);
+            case Response.Refused(String reason) -> new Downward.Hosted(guest, 400, reason);
+            case Response.OutOfSequence(String reason) -> new Downward.Hosted(guest, 500, reason);
+            case Response.Unsupported(String reason) -> new Downward.Hosted(guest, 501, reason);
+            case Response.Unavailable(String reason) -> new Downward.Hosted(guest, 500, reason);
+        };
+    }
+
+    private void carryOutAndRelease(NodeSession from, Command command) {
+        try {
+            Response response = ask(command, TIMEOUT);
+            nodeLog.log(INFO, "node is leaving or shutting down command=" + command, () -> "answer=" + response);
+            if (!(response instanceof Response.Done)) {
+                // The node repeats its announcement to the next leader.
+                return;
+            }
+            // A manager's removal may need its vote. If the leader changes meanwhile, it asks the next one.
+            if (command instanceof Command.FarewellNode(Id<Node> gone)
+                    && !(state.await(view -> !isLeaving(gone, view), TIMEOUT) && isDownAfter(command, gone))) {
+                return;
+            }
+            from.send(Codec.BINARY.write(new Downward.Released()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// A greeting or report in the same turn makes the node ready again.
+    private boolean isDownAfter(Command farewell, Id<Node> node) throws InterruptedException {
+        return state.view().nodes().find(node).stream().allMatch(Node::isDown)
+                || ask(farewell, TIMEOUT) instanceof Response.Done;
+    }
+
+    static boolean isLeaving(Id<Node> node, View view) {
+        return view.nodes()
+                .find(node)
+                .filter(stored -> stored.membership().phase() == Membership.Phase.LEAVING)
+                .isPresent();
+    }
+
+    void sessionClosed(NodeSession from) {
+        backpressure.onClosed(from);
+        Opened session = opened.remove(from);
+        if (session != null) {
+            synchronized (admission) {
+                admission.closed(session.node(), session.session());
+            }
+            sessions.remove(session.session());
+            newest.remove(session.node(), from);
+            loop.tell(new ManagerEvent.SessionClosed(session.node(), session.session()));
+            sharing.sessionClosed(session.node(), session.session());
+        }
+    }
+
+    /// A node's newest session with this manager; an older one may be on a connection that has broken.
+    Optional<NodeSession> sessionOf(Id<Node> node) {
+        return Optional.ofNullable(newest.get(node));
+    }
+
+    LoadHistory loadOf(Id<Service> service) {
+        return loads.getOrDefault(service, LoadHistory.NONE);
+    }
+
+    Histogram turnCpuTimes() {
+        return turnCpuTimes;
+    }
+
+    Histogram transactions() {
+        return transactions;
+    }
+
+    private void perform(ManagerEffect effect) {
+        switch (effect) {
+            case ManagerEffect.Propose(long term, long batch, Batch changes) -> {
+                Stopwatch begin = Stopwatch.started();
+                Duration ahead = Duration.between(Instant.now(), changes.at());
+                stamp = new Stamp(changes.at(), ahead.isPositive() ? ahead : Duration.ZERO);
+                Waits.Work committing = Waits.begin(COMMITS, "a commit", COMMIT_LIMIT);
+                commit = Optional.of(committing);
+                log.submit(term, state.entryOf(changes), outcome -> {
+                    committing.close();
+                    transactions.took(begin.elapsed());
+                    busy = Deadline.after(
+                            outcome instanceof Submission.Committed ? BUSY.minus(begin.elapsed()) : Duration.ZERO);
+                    loop.tell(proposed(batch, outcome));
+                });
+            }
+            case ManagerEffect.Reply(long request, Response response) -> {
+                ArrayBlockingQueue<Response> asker = waiting.get(request);
+                if (asker != null) {
+                    boolean _ = asker.offer(response);
+                } else if (!(response instanceof Response.Done)) {
+                    nodeLog.log(WARNING, "internal request refused", () -> "answer=" + response);
+                }
+            }
+            case ManagerEffect.Assign(Id<Node> _, String session, Assignments assignments) -> {
+                SessionOrders recipient = sessions.get(session);
+                if (recipient != null) {
+                    recipient.node().send(Codec.BINARY.write(recipient.last().told(session, assignments)));
+                }
+            }
+            case ManagerEffect.Grant grant -> liveness.send(grant);
+            case ManagerEffect.EndSession(Id<Node> _, String session, String reason) ->
+                Optional.ofNullable(sessions.get(session))
+                        .ifPresent(to -> to.node().close(reason));
+            case ManagerEffect.Survived(var fault) ->
+                nodeLog.log(
+                        ERROR,
+                        "the leader's work has failed",
+                        () -> "%s reason=%s at=%s"
+                                .formatted(
+                                        fault.subject(),
+                                        fault.cause(),
+                                        List.of(fault.cause().getStackTrace())));
+            case ManagerEffect.Decided(var decision) ->
+                LOG.log(
+                        DecisionTexts.summarize(decision).isWarning() ? WARNING : INFO,
+                        () -> DecisionTexts.formatLogLine(decision));
+            case ManagerEffect.SetAside(var services) -> quarantined = services;
+            case ManagerEffect.Measured(var services) -> loads = services;
+            case ManagerEffect.Counted(var routes) -> traffic = routes;
+            case ManagerEffect.OfMembers order -> blockingWork.execute(() -> members.perform(order));
+        }
+    }
+
+    private ManagerEvent proposed(long batch, Submission outcome) {
+        return switch (outcome) {
+            case Submission.Committed _ -> new ManagerEvent.Committed(batch, state.view());
+            case Submission.NotLeader _ -> new ManagerEvent.Abandoned(batch, NOT_LEADER);
+            case Submission.TooLarge _ -> new ManagerEvent.TooLarge(batch);
+            case Submission.Busy(String reason) -> new ManagerEvent.Abandoned(batch, reason);
+            case Submission.Unknown(String reason) -> new ManagerEvent.Abandoned(batch, reason);
+        };
+    }
+
+    @Override
+    public void close() {
+        watchdog.close();
+        loop.close();
+        commit.ifPresent(Waits.Work::close);
+        sharing.close();
+        blockingWork.shutdownNow();
+    }
+}

@@ -1,0 +1,77 @@
+package io.panal.manager.runtime;
+
+import io.panal.consensus.link.NodeSession;
+import io.panal.core.agent.Downward;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.ManagerEffect.Grant;
+import io.panal.core.manager.ManagerEvent.LeasesRequested;
+import io.panal.core.manager.dispatcher.Liveness;
+import io.panal.core.manager.dispatcher.LivenessLedger;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Task;
+import io.panal.kernel.time.Stopwatch;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Shares one [LivenessLedger] between the manager's actor, the sessions' threads and the [TurnWatchdog].
+final class SharedLiveness implements Liveness {
+    private final LivenessLedger ledger = new LivenessLedger(Stopwatch.started()::elapsed);
+    private final ClusterState state;
+    private final Function<String, Optional<NodeSession>> sessions;
+    /// These nodes count as heard, because the leader does not read their heartbeats at the moment.
+    private final Set<Id<Node>> blocked = new HashSet<>();
+
+    SharedLiveness(ClusterState state, Function<String, Optional<NodeSession>> sessions) {
+        this.state = state;
+        this.sessions = sessions;
+    }
+
+    synchronized void onHeartbeat(Id<Node> node) {
+        ledger.onHeartbeat(node);
+    }
+
+    synchronized void onBlocked(Id<Node> node) {
+        blocked.add(node);
+    }
+
+    synchronized void onUnblocked(Id<Node> node) {
+        blocked.remove(node);
+        ledger.onHeartbeat(node);
+    }
+
+    synchronized void onRequest(LeasesRequested event) {
+        ledger.onRequest(event, state.view());
+    }
+
+    /// See [LivenessLedger#renewOverdue].
+    synchronized List<Grant> renewOverdue() {
+        ledger.prune(state.view(), session -> sessions.apply(session).isPresent());
+        return ledger.renewOverdue(state.view());
+    }
+
+    /// Sends a grant without blocking. The lock keeps the grants in the order in which the ledger has seen them.
+    synchronized void send(Grant grant) {
+        sessions.apply(grant.session())
+                .ifPresent(to -> to.send(Codec.BINARY.write(new Downward.OfLeases(ledger.prepareToSend(grant)))));
+    }
+
+    @Override
+    public synchronized Optional<Duration> heartbeatAge(Id<Node> node) {
+        return blocked.contains(node) ? Optional.of(Duration.ZERO) : ledger.heartbeatAge(node);
+    }
+
+    @Override
+    public synchronized Optional<Duration> stopRenewalsIfExpired(Id<Task> task) {
+        return ledger.stopRenewalsIfExpired(task);
+    }
+
+    @Override
+    public synchronized void resumeRenewals(Id<Task> task) {
+        ledger.resumeRenewals(task);
+    }
+}

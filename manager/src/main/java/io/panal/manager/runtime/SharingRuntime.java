@@ -1,0 +1,89 @@
+package io.panal.manager.runtime;
+
+import io.panal.consensus.actor.ActorLoop;
+import io.panal.consensus.link.NodeSession;
+import io.panal.core.Actor;
+import io.panal.core.agent.Downward;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.sharing.NodeWord;
+import io.panal.core.sharing.Sharing;
+import io.panal.core.sharing.SharingEffect;
+import io.panal.core.sharing.SharingEvent;
+import io.panal.core.store.View;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Runs the leader's actor for sharing images, and connects it to the nodes' sessions.
+final class SharingRuntime implements AutoCloseable {
+    private final ClusterState state;
+    private final Function<String, Optional<NodeSession>> sessions;
+    private final ActorLoop<SharingEvent, SharingEffect> loop;
+    private final Runnable unwatch;
+
+    /// @param sessions finds an open session by its name
+    SharingRuntime(ClusterState state, Function<String, Optional<NodeSession>> sessions, Consumer<String> broken) {
+        this.state = state;
+        this.sessions = sessions;
+        this.loop = new ActorLoop<>(
+                        "sharing", new Guarded(), () -> new SharingEvent.Woken(state.view()), this::perform, broken)
+                .start();
+        this.unwatch = state.watch((before, _, after) -> {
+            if (!keeper(before).equals(keeper(after))) {
+                loop.tell(new SharingEvent.Woken(after));
+            }
+        });
+    }
+
+    /// Ends the session of a node whose message causes an exception.
+    private final class Guarded implements Actor<SharingEvent, SharingEffect> {
+        private final Sharing sharing = new Sharing();
+
+        @Override
+        public List<SharingEffect> on(SharingEvent event, Instant now) {
+            try {
+                return sharing.on(event, now);
+            } catch (RuntimeException failure) {
+                if (!(event instanceof SharingEvent.Said said)) {
+                    throw failure;
+                }
+                sessions.apply(said.session()).ifPresent(node -> node.close("the leader has failed: " + failure));
+                return sharing.on(new SharingEvent.Left(said.node(), said.session(), said.view()), now);
+            }
+        }
+
+        @Override
+        public Optional<Instant> wakeAt() {
+            return sharing.wakeAt();
+        }
+    }
+
+    private static Optional<Id<Node>> keeper(View view) {
+        return view.cluster().flatMap(cluster -> cluster.spec().registryKeeper());
+    }
+
+    /// @param bytes what the message takes in memory
+    /// @return false if the actor is so far behind that the message was not passed on
+    boolean received(Id<Node> node, String session, NodeWord word, int bytes) throws InterruptedException {
+        return loop.offer(new SharingEvent.Said(node, session, word, state.view()), bytes, ManagerRuntime.ROOM_TIMEOUT);
+    }
+
+    void sessionClosed(Id<Node> node, String session) {
+        loop.tell(new SharingEvent.Left(node, session, state.view()));
+    }
+
+    private void perform(SharingEffect effect) {
+        sessions.apply(effect.session())
+                .ifPresent(node -> node.send(Codec.BINARY.write(new Downward.OfImages(effect.word()))));
+    }
+
+    @Override
+    public void close() {
+        unwatch.run();
+        loop.close();
+    }
+}

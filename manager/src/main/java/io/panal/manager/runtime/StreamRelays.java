@@ -1,0 +1,159 @@
+package io.panal.manager.runtime;
+
+import static java.lang.System.Logger.Level.INFO;
+
+import io.panal.consensus.link.ByteStream;
+import io.panal.consensus.link.NodeSession;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/// Streams to nodes for managers that do not lead: the leader has the nodes' sessions and relays the streams.
+public final class StreamRelays {
+    /// Kind of the streams that the leader opens to the asking manager; the first message is the request's number.
+    public static final String KIND = "relay";
+
+    private static final System.Logger LOG = System.getLogger(StreamRelays.class.getName());
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /// The asking manager takes what the leader sends without a budget. A node's longest message, a list of
+    /// snapshots, has a third of this.
+    static final int MESSAGE_BYTES_MAX = 1 << 20;
+
+    private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
+
+    /// A request to the leader for a relayed stream.
+    ///
+    /// @param number identifies the stream to the asking manager
+    /// @param asker the manager that asks
+    /// @param request base 64
+    record Order(String number, Id<Node> asker, Id<Node> node, String kind, String request) {}
+
+    private record Waiting(BlockingQueue<ByteStream> arrived, CountDownLatch done) {}
+
+    /// Opens a stream to a node through the leader.
+    public ByteStream open(ManagerRole manager, Id<Node> self, Id<Node> node, String kind, byte[] request)
+            throws IOException, InterruptedException {
+        String number = Ids.fresh();
+        Waiting awaited = new Waiting(new LinkedBlockingQueue<>(), new CountDownLatch(1));
+        waiting.put(number, awaited);
+        boolean isTaken = false;
+        try {
+            Order order =
+                    new Order(number, self, node, kind, Base64.getEncoder().encodeToString(request));
+            Optional<String> refusal = manager.relay(order, TIMEOUT);
+            if (refusal.isPresent()) {
+                throw new IOException(refusal.get());
+            }
+            Optional<ByteStream> stream =
+                    Optional.ofNullable(awaited.arrived().poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+            ByteStream arrived = stream.orElseThrow(() -> new IOException("node %s does not answer".formatted(node)));
+            isTaken = true;
+            return new RelayedStream(arrived, awaited.done());
+        } finally {
+            waiting.remove(number);
+            if (!isTaken) {
+                // The stream may arrive in this moment: its thread must not wait for a reader.
+                awaited.done().countDown();
+            }
+        }
+    }
+
+    /// Handles a stream that the leader opened on request; returns when the stream has been read to its end.
+    public void arrived(byte[] number, ByteStream stream) throws InterruptedException {
+        Waiting awaited = waiting.get(new String(number, StandardCharsets.UTF_8));
+        if (awaited == null) {
+            stream.abort("the stream's requester has left");
+            return;
+        }
+        awaited.arrived().add(stream);
+        awaited.done().await();
+    }
+
+    /// Relays a node's messages on a new thread.
+    static void relay(NodeSession from, NodeSession to, Order order) {
+        Thread _ = Thread.ofVirtual().name("relay").start(() -> {
+            byte[] request = Base64.getDecoder().decode(order.request());
+            try (ByteStream sink = to.open(KIND, order.number().getBytes(StandardCharsets.UTF_8))) {
+                relay(from, order.kind(), request, sink);
+            } catch (IOException broken) {
+                LOG.log(INFO, () -> "relay ended node=%s reason=%s".formatted(order.node(), broken.getMessage()));
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    /// @throws IOException if a stream breaks; the asking manager receives the reason too
+    private static void relay(NodeSession from, String kind, byte[] request, ByteStream sink)
+            throws IOException, InterruptedException {
+        try (ByteStream source = from.open(kind, request)) {
+            Thread back = Thread.ofVirtual().name("relay-back").start(() -> relayBack(sink, source));
+            pass(source, sink, MESSAGE_BYTES_MAX);
+            back.join();
+        } catch (IOException | InterruptedException | RuntimeException broken) {
+            sink.abort(String.valueOf(broken.getMessage()));
+            throw broken;
+        }
+    }
+
+    static void pass(ByteStream from, ByteStream to, int mostBytes) throws IOException, InterruptedException {
+        for (Optional<byte[]> message = from.receive(); message.isPresent(); message = from.receive()) {
+            if (message.get().length > mostBytes) {
+                throw new IOException("the node sent a message of more than %d KiB".formatted(mostBytes >> 10));
+            }
+            to.send(message.get());
+        }
+        to.end();
+    }
+
+    private static void relayBack(ByteStream sink, ByteStream source) {
+        try {
+            pass(sink, source, Integer.MAX_VALUE);
+        } catch (IOException broken) {
+            source.abort(String.valueOf(broken.getMessage()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// A stream that releases its opener's thread when it is closed.
+    private record RelayedStream(ByteStream stream, CountDownLatch done) implements ByteStream {
+        @Override
+        public Optional<byte[]> receive() throws IOException, InterruptedException {
+            return stream.receive();
+        }
+
+        @Override
+        public void send(byte[] message) throws IOException, InterruptedException {
+            stream.send(message);
+        }
+
+        @Override
+        public void end() {
+            stream.end();
+        }
+
+        @Override
+        public void abort(String reason) {
+            stream.abort(reason);
+            done.countDown();
+        }
+
+        @Override
+        public void close() {
+            stream.close();
+            done.countDown();
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.panal.manager.runtime;
+
+import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.Credentials;
+import io.panal.consensus.identity.EncryptionKey;
+import io.panal.consensus.identity.ExternalAuthority;
+import io.panal.consensus.identity.GivenRoots;
+import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.identity.TlsFacts;
+import io.panal.core.api.ApiRefusal;
+import io.panal.core.api.KeyMaker;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.ExternalCa;
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Creates the swarm's root certificates, tokens and keys with the host's random numbers.
+public final class SwarmKeys implements KeyMaker {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final Supplier<Optional<Identity>> identity;
+
+    /// @param identity what this manager shows to an external CA
+    public SwarmKeys(Supplier<Optional<Identity>> identity) {
+        this.identity = identity;
+    }
+
+    @Override
+    public Cluster.Rotation rotation(
+            Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
+        Optional<Authority> signer = certificate.isEmpty()
+                ? Optional.of(Authority.create(Instant.now()))
+                : GivenRoots.authority(certificate, key);
+        X509Certificate next = signer.map(Authority::certificate).orElseGet(() -> GivenRoots.certificate(certificate));
+        String text = Pem.text(List.of(next));
+        return new Cluster.Rotation(
+                text,
+                signer.map(Authority::keyText).orElse(""),
+                text.equals(present.caCertificate())
+                        ? ""
+                        : Pem.text(List.of(crossSigned(present, next, signer, externals))),
+                tokens(next),
+                TlsFacts.of(next),
+                signer.isPresent() ? "" : generationKey());
+    }
+
+    private X509Certificate crossSigned(
+            Cluster.Authority present, X509Certificate next, Optional<Authority> signer, List<ExternalCa> externals) {
+        Optional<Authority> root = root(present);
+        if (root.isPresent()) {
+            return root.get().endorse(next, Instant.now());
+        }
+        // cfssl signs only requests, and a request needs the next root's key.
+        if (signer.isEmpty()) {
+            throw ApiRefusal.invalid(
+                    "cannot rotate from one external root to another: run docker swarm ca --rotate without options first");
+        }
+        List<String> urls = ExternalCa.urls(externals, present.caCertificate());
+        if (urls.isEmpty()) {
+            throw ApiRefusal.invalid(
+                    "no external CA signs for the present root: wait until the rotation in progress has ended");
+        }
+        try {
+            return new ExternalAuthority(
+                            certificates(present.caCertificate()).getFirst(), List.of(), urls, identity.get())
+                    .endorse(signer.get());
+        } catch (IOException failed) {
+            throw ApiRefusal.invalid("the external CA must sign the next root, with a signing profile named CA, but "
+                    + failed.getMessage());
+        }
+    }
+
+    /// The trial certificate names no swarm, and its key is discarded.
+    @Override
+    public void tryOut(Cluster.Authority authority, List<ExternalCa> externals) {
+        try {
+            Credentials _ = external(authority, externals, identity.get())
+                    .orElseThrow()
+                    .credentials(
+                            new NodeName("trial", NodeRole.WORKER, "trial"), certificates(authority.caCertificate()));
+        } catch (IOException failed) {
+            throw ApiRefusal.invalid("the swarm is unchanged, because " + failed.getMessage());
+        }
+    }
+
+    /// Creates the key that signs generations for an external root. No node accepts its certificates.
+    public static String generationKey() {
+        Authority key = Authority.create(Instant.now());
+        return key.certificateText() + key.keyText();
+    }
+
+    @Override
+    public String unlockKey() {
+        return EncryptionKey.fresh().unlockKey();
+    }
+
+    /// Creates the join tokens for workers and managers; both contain the root's digest.
+    public static Cluster.JoinTokens tokens(X509Certificate root) {
+        return new Cluster.JoinTokens(
+                JoinToken.create(root, RANDOM).toString(),
+                JoinToken.create(root, RANDOM).toString());
+    }
+
+    /// Returns the root that every node trusts; empty if the swarm lacks its key.
+    static Optional<Authority> root(Cluster.Authority authority) {
+        return Optional.of(authority.caKey())
+                .filter(key -> !key.isEmpty())
+                .map(key -> readable(authority.caCertificate(), key));
+    }
+
+    /// Reads the result of [#generationKey]; empty if the swarm has the root's key.
+    static Optional<Authority> standIn(Cluster.Authority authority) {
+        return Optional.of(authority.generationKey())
+                .filter(text -> !text.isEmpty())
+                .map(text -> readable(text, text));
+    }
+
+    /// Returns the servers that sign certificates now; empty if the swarm signs them itself.
+    public static Optional<ExternalAuthority> external(
+            Cluster.Authority authority, List<ExternalCa> externals, Optional<Identity> caller) {
+        List<String> urls = ExternalCa.urls(externals, authority.signingRoot());
+        if (urls.isEmpty()) {
+            return Optional.empty();
+        }
+        String crossSigned =
+                authority.rotation().map(Cluster.Rotation::crossSigned).orElse("");
+        return Optional.of(new ExternalAuthority(
+                certificates(authority.signingRoot()).getFirst(), certificates(crossSigned), urls, caller));
+    }
+
+    /// Returns the root that signs certificates now. During a rotation the trusted root has signed it.
+    ///
+    /// The swarm must have its key.
+    public static Authority signer(Cluster.Authority authority) {
+        return authority
+                .rotation()
+                .map(next -> readable(next.caCertificate(), next.caKey()).endorsedBy(certificates(next.crossSigned())))
+                .orElseGet(() -> root(authority).orElseThrow());
+    }
+
+    /// Issues a manager's certificate with the key in a swarm's state, or asks its external CA.
+    ///
+    /// @param caller what this node shows to an external CA
+    public static Credentials managerCredentials(Cluster cluster, String node, Optional<Identity> caller)
+            throws IOException {
+        var name = new NodeName(node, NodeRole.MANAGER, cluster.id().value());
+        List<X509Certificate> roots = certificates(cluster.authority().caCertificate());
+        if (!cluster.authority().hasSigningKey()) {
+            return external(cluster.authority(), cluster.spec().caConfig().externalCas(), caller)
+                    .orElseThrow()
+                    .credentials(name, roots);
+        }
+        Authority signer = signer(cluster.authority());
+        KeyPair key = SigningRequest.newKey();
+        Duration validity = cluster.spec().caConfig().nodeCertExpiry().orElse(Authority.NODE_VALIDITY);
+        return new Credentials(
+                key.getPrivate(),
+                signer.chain(signer.issue(new SigningRequest(key.getPublic()), name, Instant.now(), validity)),
+                roots);
+    }
+
+    /// Reads certificates of the swarm's state.
+    public static List<X509Certificate> certificates(String text) {
+        try {
+            return Pem.certificates(text);
+        } catch (IOException unreadable) {
+            throw new IllegalStateException("cannot read a certificate of the swarm's authority", unreadable);
+        }
+    }
+
+    private static Authority readable(String certificate, String key) {
+        try {
+            return Authority.read(certificate, key);
+        } catch (IOException unreadable) {
+            throw new IllegalStateException("cannot read the swarm's certificate authority", unreadable);
+        }
+    }
+}

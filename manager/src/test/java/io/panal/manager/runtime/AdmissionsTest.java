@@ -1,0 +1,133 @@
+package io.panal.manager.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.link.Enrollment;
+import io.panal.consensus.link.Enrollment.Verdict;
+import io.panal.consensus.log.Consensus;
+import io.panal.consensus.log.Submission;
+import io.panal.core.api.InitSettings;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Node;
+import io.panal.core.model.Stored;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Tests which certificate a leader issues to a node that already has one.
+class AdmissionsTest {
+    private static final NodeName DEMOTED = new NodeName("demoted", NodeRole.MANAGER, "cluster");
+
+    private final ClusterState state = new ClusterState();
+    private final Authority authority = Authority.create(Instant.now());
+    private final KeyPair key = SigningRequest.newKey();
+    private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new SilentLog(), _ -> {});
+    private final Admissions admissions = new Admissions(state, Optional.empty(), runtime, Optional::empty);
+
+    private final class SilentLog implements ManagerRuntime.Log {
+        @Override
+        public Optional<String> shortage() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void submit(long term, byte[] entry, Consumer<Submission> outcome) {}
+
+        @Override
+        public Optional<Consensus> member() {
+            return Optional.empty();
+        }
+    }
+
+    @BeforeEach
+    void lead() throws IOException {
+        var details = new Managers.Details("cluster", "self", new InetSocketAddress(0), "");
+        put(Managers.founding(InitSettings.NONE, details, authority).cluster());
+        enter(Membership.Phase.WORKER);
+        runtime.led(1, Duration.ZERO);
+    }
+
+    private void put(Stored<?> object) {
+        state.apply(1, 1, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(new Change.Put(object)))));
+    }
+
+    private void enter(Membership.Phase phase) {
+        put(Node.admitted(new Id<>(DEMOTED.nodeId()), Node.Role.WORKER, "10.0.0.2")
+                .observedAs(new Membership(phase, Optional.empty(), false, Optional.empty(), Optional.empty())));
+    }
+
+    @AfterEach
+    void close() {
+        runtime.close();
+    }
+
+    private static NodeName name(Verdict verdict) {
+        return ((Verdict.Admitted) verdict).name();
+    }
+
+    /// A worker's certificate silences its log; if it were one of two managers, the other could do nothing more.
+    @Test
+    void aDemotedNodeGetsAWorkersCertificateOnceItHasLeftTheLog() {
+        assertThat(name(admissions.renew(DEMOTED)).role()).isEqualTo(NodeRole.WORKER);
+        enter(Membership.Phase.LEAVING);
+        assertThat(name(admissions.renew(DEMOTED)).role()).isEqualTo(NodeRole.MANAGER);
+    }
+
+    private X509Certificate expired(Authority by, NodeName name) {
+        return by.issue(
+                new SigningRequest(key.getPublic()),
+                name,
+                Instant.now().minus(Duration.ofDays(100)),
+                Authority.NODE_VALIDITY);
+    }
+
+    private Cluster.JoinTokens tokens() {
+        return state.view().cluster().orElseThrow().authority().joinTokens();
+    }
+
+    private Verdict rejoin(KeyPair with, String token, X509Certificate... chain) {
+        return admissions.enroll(new Enrollment.Applicant(with.getPublic(), token, "", "10.0.0.2", List.of(chain)));
+    }
+
+    @Test
+    void aNodeReturnsAsItselfInTheRoleThatTheStateHas() {
+        assertThat(name(rejoin(key, tokens().manager(), expired(authority, DEMOTED))))
+                .isEqualTo(new NodeName("demoted", NodeRole.WORKER, "cluster"));
+    }
+
+    @Test
+    void nobodyReturnsWithoutTheNodesKeyItsCertificateAndATokenOfItsRole() {
+        X509Certificate certificate = expired(authority, DEMOTED);
+        X509Certificate foreign = expired(Authority.create(Instant.now()), DEMOTED);
+        String token = tokens().worker();
+
+        assertThat(List.of(
+                        rejoin(SigningRequest.newKey(), token, certificate),
+                        rejoin(key, "", certificate),
+                        rejoin(key, token, foreign),
+                        rejoin(key, token, foreign, certificate),
+                        rejoin(key, token, foreign, authority.certificate()),
+                        rejoin(key, token, expired(authority, new NodeName("removed", NodeRole.WORKER, "cluster")))))
+                .hasOnlyElementsOfType(Verdict.Refused.class);
+        enter(Membership.Phase.LEAVING);
+        assertThat(rejoin(key, token, certificate)).isInstanceOf(Verdict.Refused.class);
+    }
+}

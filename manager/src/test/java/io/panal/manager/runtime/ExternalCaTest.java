@@ -1,0 +1,224 @@
+package io.panal.manager.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.identity.TlsFacts;
+import io.panal.consensus.link.CertificateRequests;
+import io.panal.consensus.link.CertificateRequests.Joined;
+import io.panal.core.api.ApiRequest;
+import io.panal.core.api.ApiResult;
+import io.panal.core.api.ClusterApi;
+import io.panal.core.api.InitSettings;
+import io.panal.core.api.Query;
+import io.panal.core.api.Standing;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.ExternalCa;
+import io.panal.kernel.testing.RequiresRoot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A real manager whose certificates the real cfssl signs.
+@RequiresRoot
+class ExternalCaTest {
+    @TempDir
+    Path directory;
+
+    private final Authority outside = Authority.create(Instant.now());
+    private final List<Cfssl> servers = new ArrayList<>();
+    private Managers managers;
+    private Managers.Member first;
+
+    @BeforeEach
+    void initialize() throws Exception {
+        managers = new Managers(directory);
+        first = managers.initialize();
+    }
+
+    @AfterEach
+    void close() {
+        servers.forEach(Cfssl::close);
+        managers.close();
+    }
+
+    private ExternalCa serve(Authority root, String profiles, String clients) throws Exception {
+        servers.add(new Cfssl(directory, root, profiles, clients));
+        return servers.getLast().entry();
+    }
+
+    private ExternalCa serve(Authority root, String profiles) throws Exception {
+        return serve(root, profiles, managers.authority.certificateText());
+    }
+
+    private Cluster cluster() {
+        return first.manager().view().cluster().orElseThrow();
+    }
+
+    /// @return the refusal; empty if the swarm has changed
+    private String update(Map<String, Object> settings) throws InterruptedException {
+        var request = new ApiRequest(
+                "POST",
+                "/swarm/update",
+                Query.parse("version=" + cluster().meta().version().index()),
+                Codec.JSON.tree(Map.of("CAConfig", settings)).toString(),
+                "");
+        ApiResult result = new ClusterApi(Ids::fresh, new SwarmKeys(() -> Optional.of(first.identity)))
+                .handle(request, first.manager().view(), new Standing.Manager(first.id(), Optional.of(first.id())));
+        if (result instanceof ApiResult.Submit submit) {
+            Managers.done(first, submit.command());
+            return "";
+        }
+        return result.toString();
+    }
+
+    private String rotate(Authority root, ExternalCa... externals) throws InterruptedException {
+        return update(Map.of("SigningCACert", root.certificateText(), "ExternalCAs", List.of(externals)));
+    }
+
+    private void giveKeyAway() throws Exception {
+        assertThat(rotate(managers.authority, serve(managers.authority, Cfssl.PROFILES)))
+                .isEmpty();
+        assertThat(cluster().authority().caKey()).isEmpty();
+    }
+
+    @Test
+    void nodesJoinAndRenewThroughTheFirstServerThatWorks() throws Exception {
+        var down = new ExternalCa("cfssl", "https://localhost:1/", Map.of(), "");
+        assertThat(rotate(outside, down, serve(outside, Cfssl.PROFILES))).isEmpty();
+
+        Identity worker = managers.enrolled(first, NodeRole.WORKER);
+        var renewed = (Joined.Admitted) CertificateRequests.renew(first.address(), worker, Managers.LIMIT);
+
+        renewed.credentials().certificate().verify(outside.certificate().getPublicKey());
+        assertThat(renewed.credentials().name()).isEqualTo(worker.name());
+        assertThat(TlsFacts.of(renewed.credentials()))
+                .isEqualTo(cluster().authority().desired());
+    }
+
+    @Test
+    void whileTheCaIsDownNoNodeJoinsUntilTheSwarmGetsTheKey() throws Exception {
+        giveKeyAway();
+        servers.getFirst().close();
+
+        JoinToken token =
+                JoinToken.parse(managers.token(first, NodeRole.MANAGER)).orElseThrow();
+        assertThat(CertificateRequests.join(first.address(), SigningRequest.newKey(), token, "", Managers.LIMIT))
+                .isInstanceOfSatisfying(
+                        Joined.Refused.class,
+                        refused -> assertThat(refused.reason()).contains("/sign: cannot connect"));
+        assertThat(first.manager().view().nodes().all()).hasSize(1);
+        assertThat(update(Map.of())).as("other settings can change").isEmpty();
+
+        assertThat(update(Map.of(
+                        "SigningCACert",
+                        managers.authority.certificateText(),
+                        "SigningCAKey",
+                        managers.authority.keyText())))
+                .isEmpty();
+        assertThat(update(Map.of("ForceRotate", 1))).isEmpty();
+        assertThat(managers.enrolled(first, NodeRole.WORKER).credentials().chain())
+                .hasSize(2);
+    }
+
+    @Test
+    void theCaSignsTheNextRootWhenTheSwarmLeavesIt() throws Exception {
+        giveKeyAway();
+
+        assertThat(update(Map.of("ForceRotate", 1))).isEmpty();
+
+        assertThat(TlsFacts.of(managers.enrolled(first, NodeRole.WORKER).credentials()))
+                .isEqualTo(cluster().authority().desired());
+        assertThat(cluster().rotated().spec().caConfig().externalCas()).isEmpty();
+    }
+
+    @Test
+    void aForcedNewSwarmIsProvenWithoutTheRootsKey() throws Exception {
+        giveKeyAway();
+        Managers.Member second = managers.join(first);
+        Managers.await(
+                "the state",
+                () -> second.manager().view().nodes().find(second.id()).isPresent());
+
+        first.manager().consensus().removeOthers();
+        first.manager().close();
+        first.sit(new ManagerRole.Beginning.Restart());
+        Managers.await("its lead", () -> Managers.leads(first.manager()));
+        first.manager().announce();
+
+        Managers.await("the other's end", () -> second.leftOut.contains(2L));
+    }
+
+    @Test
+    void settingsThatWouldNotWorkChangeNothing() throws Exception {
+        assertThat(rotate(outside)).contains("needs its key or an external CA");
+        assertThat(rotate(outside, serve(outside, Cfssl.PROFILES, outside.certificateText())))
+                .contains("accepts this manager's certificate");
+        assertThat(rotate(outside, serve(outside, Cfssl.PROFILES.replace("100h", "1h"))))
+                .contains("at least 2h");
+        assertThat(rotate(outside, serve(outside, Cfssl.PROFILES.replace("\"server auth\",", ""))))
+                .contains("needs the usages");
+        ExternalCa other = servers.getLast().entry();
+        assertThat(update(Map.of("ExternalCAs", List.of(other)))).contains("is not the swarm's root");
+        assertThat(update(Map.of("ExternalCAs", List.of(other.signingFor(""))))).contains("its TLS certificate");
+        assertThat(rotate(outside, new ExternalCa("acme", other.url(), Map.of(), "")))
+                .contains("must be cfssl");
+        assertThat(rotate(outside, new ExternalCa("cfssl", "http://ca/", Map.of(), "")))
+                .contains("must use https");
+        assertThat(rotate(outside, new ExternalCa("cfssl", other.url(), Map.of("label", "a"), "")))
+                .contains("remove label");
+
+        giveKeyAway();
+        assertThat(rotate(outside, other)).contains("from one external root to another");
+        assertThat(update(Map.of("ExternalCAs", List.of()))).contains("needs its key or an external CA");
+        assertThat(update(Map.of("NodeCertExpiry", Duration.ofDays(1)))).contains("decides when certificates expire");
+    }
+
+    @Test
+    void aNewSwarmBeginsWithTheExternalRoot() throws Exception {
+        ExternalCa open = serve(outside, Cfssl.PROFILES, "");
+
+        var founding = founding(open);
+
+        founding.credentials().certificate().verify(outside.certificate().getPublicKey());
+        assertThat(founding.cluster().authority().hasSigningKey()).isFalse();
+        assertThatThrownBy(() -> founding(open.signingFor(""))).hasMessageContaining("cacert=FILE");
+        assertThatThrownBy(() -> founding(serve(outside, Cfssl.PROFILES)))
+                .hasMessageContaining("has no certificate yet");
+    }
+
+    @Test
+    void theSigningCertificateOfANewSwarmMayNameTheExternalRoot() throws Exception {
+        ExternalCa open = serve(outside, Cfssl.PROFILES, "").signingFor("");
+        var given = Map.of("SigningCACert", outside.certificateText(), "ExternalCAs", List.of(open));
+        var settings =
+                new InitSettings(Codec.JSON.tree(Map.of("CAConfig", given)).toString(), Optional.empty());
+
+        var founding = Managers.founding(settings, first.details, Authority.create(Instant.now()));
+
+        founding.credentials().certificate().verify(outside.certificate().getPublicKey());
+    }
+
+    private Founding founding(ExternalCa external) throws IOException {
+        String spec = Codec.JSON
+                .tree(Cluster.ClusterSpec.DEFAULT.signedBy(List.of(external)))
+                .toString();
+        return Managers.founding(
+                new InitSettings(spec, Optional.empty()), first.details, Authority.create(Instant.now()));
+    }
+}

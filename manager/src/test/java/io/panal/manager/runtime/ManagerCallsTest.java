@@ -1,0 +1,105 @@
+package io.panal.manager.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.log.Consensus;
+import io.panal.consensus.log.Submission;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Tests a manager's answers to other nodes, and how it reads their role from the state.
+class ManagerCallsTest {
+    private static final byte[] QUESTION = {ManagerCalls.VERSION};
+
+    private final ClusterState state = new ClusterState();
+    private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new NoLog(), _ -> {});
+    private boolean isLeader = true;
+    private final ManagerCalls reception = new ManagerCalls(state, runtime, Optional::empty, new ToldLead());
+    private long index;
+    private int announcements;
+
+    private final class ToldLead implements ManagerCalls.Lead {
+        @Override
+        public boolean isConfirmed(Duration timeout) {
+            return isLeader;
+        }
+
+        @Override
+        public void announceCommits() {
+            announcements++;
+        }
+    }
+
+    private static final class NoLog implements ManagerRuntime.Log {
+        @Override
+        public Optional<String> shortage() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void submit(long term, byte[] entry, Consumer<Submission> outcome) {
+            outcome.accept(new Submission.NotLeader(Optional.empty()));
+        }
+
+        @Override
+        public Optional<Consensus> member() {
+            return Optional.empty();
+        }
+    }
+
+    @BeforeEach
+    void lead() {
+        runtime.led(1, Duration.ZERO);
+        apply(new Change.Put(Node.admitted(new Id<>("other"), Node.Role.MANAGER, "10.0.0.2")));
+    }
+
+    @AfterEach
+    void close() {
+        runtime.close();
+    }
+
+    private void apply(Change change) {
+        state.apply(1, ++index, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(change))));
+    }
+
+    @Test
+    void aManagersRequestIsAnswered() {
+        assertThat(reception.forwarded(
+                        new NodeName("other", NodeRole.MANAGER, "cluster"), QUESTION, Duration.ofSeconds(5)))
+                .isPresent();
+        assertThat(announcements).as("the asker waits for the commits").isOne();
+    }
+
+    @Test
+    void aManagerWithoutProofOfItsLeadershipDoesNotReturnItsVersion() {
+        isLeader = false;
+
+        assertThat(reception.forwarded(
+                        new NodeName("other", NodeRole.MANAGER, "cluster"), QUESTION, Duration.ofSeconds(5)))
+                .isEmpty();
+    }
+
+    @Test
+    void aNodesRoleComesFromTheState() {
+        assertThat(reception.roleOf("other")).contains(NodeRole.MANAGER);
+
+        apply(new Change.Put(Node.admitted(new Id<>("other"), Node.Role.WORKER, "10.0.0.2")));
+        assertThat(reception.roleOf("other")).contains(NodeRole.WORKER);
+
+        apply(new Change.Delete("node", "other"));
+        assertThat(reception.roleOf("other")).isEmpty();
+    }
+}

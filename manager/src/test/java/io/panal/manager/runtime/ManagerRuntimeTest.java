@@ -1,0 +1,347 @@
+package io.panal.manager.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.link.ByteStream;
+import io.panal.consensus.link.NodeSession;
+import io.panal.consensus.log.Consensus;
+import io.panal.consensus.log.Submission;
+import io.panal.core.agent.Downward;
+import io.panal.core.agent.Report;
+import io.panal.core.agent.Upward;
+import io.panal.core.codec.Codec;
+import io.panal.core.fence.LeaseGrant;
+import io.panal.core.fence.LeaseRequest;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.turn.Limits;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import io.panal.kernel.testing.RequiresRoot;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Tests which messages a leader accepts from a node that an attacker controls.
+@RequiresRoot
+class ManagerRuntimeTest {
+    private static final Id<Node> LOUD = new Id<>("loud");
+
+    private final ClusterState state = new ClusterState();
+    private final SilentLog log = new SilentLog();
+    private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, log, _ -> {});
+    private final Told session = new Told();
+
+    /// Commits nothing by itself.
+    private static final class SilentLog implements ManagerRuntime.Log {
+        private final BlockingQueue<Consumer<Submission>> interimProposals = new LinkedBlockingQueue<>();
+        private volatile Runnable whenAsked = () -> {};
+
+        @Override
+        public Optional<String> shortage() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void submit(long term, byte[] entry, Consumer<Submission> outcome) {
+            if (!Thread.currentThread().getName().equals(ManagerRuntime.ACTOR)) {
+                interimProposals.add(outcome);
+            }
+        }
+
+        @Override
+        public Optional<Consensus> member() {
+            whenAsked.run();
+            return Optional.empty();
+        }
+    }
+
+    private static final class Told implements NodeSession {
+        private final List<LeaseGrant> grants = Collections.synchronizedList(new ArrayList<>());
+        private final List<String> closed = Collections.synchronizedList(new ArrayList<>());
+        /// The leader's actor stands still when it ends this session while a test holds this.
+        private final ReentrantLock closing = new ReentrantLock();
+
+        @Override
+        public NodeName peer() {
+            return new NodeName(LOUD.value(), NodeRole.WORKER, "cluster");
+        }
+
+        @Override
+        public String remoteAddress() {
+            return "192.168.0.2";
+        }
+
+        @Override
+        public boolean send(byte[] message) {
+            if (Codec.BINARY.read(message, Downward.class) instanceof Downward.OfLeases(LeaseGrant grant)) {
+                grants.add(grant);
+            }
+            return closed.isEmpty();
+        }
+
+        @Override
+        public ByteStream open(String kind, byte[] request) throws IOException {
+            throw new IOException("nobody asks for streams here");
+        }
+
+        @Override
+        public void close(String reason) {
+            closing.lock();
+            closed.add(reason);
+            closing.unlock();
+        }
+    }
+
+    @BeforeEach
+    void greet() throws Exception {
+        Change admitted = new Change.Put(Node.admitted(LOUD, Node.Role.WORKER, "192.168.0.2"));
+        state.apply(1, 1, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(admitted))));
+        runtime.led(1, Duration.ZERO);
+        say(new Upward.Hello(Managers.description(), "", ""));
+        assertThat(session.closed).isEmpty();
+    }
+
+    @AfterEach
+    void close() {
+        runtime.close();
+    }
+
+    private void say(Upward word) {
+        runtime.received(session, Codec.BINARY.write(word));
+    }
+
+    /// `swarm init` sends its command as soon as the manager leads, and only once.
+    @Test
+    void aManagerLeadsOnlyOnceItsActorHasBeenTold() {
+        runtime.deposed();
+        Thread elected = Thread.currentThread();
+        List<Boolean> meanwhile = new ArrayList<>();
+        log.whenAsked = () -> {
+            if (Thread.currentThread().equals(elected)) {
+                meanwhile.add(runtime.isLeading());
+            }
+        };
+
+        runtime.led(2, Duration.ZERO);
+
+        assertThat(meanwhile).containsOnly(false);
+        assertThat(runtime.isLeading()).isTrue();
+    }
+
+    @Test
+    @Timeout(120)
+    void aNodeThatSendsMoreThanTheLeaderHandlesWaitsAndLosesNothing() throws InterruptedException {
+        int beats = 50_000;
+        Thread flood = Thread.ofPlatform().unstarted(() -> {
+            for (int i = 0; i < beats; i++) {
+                say(new Upward.Heartbeat());
+            }
+        });
+        session.closing.lock();
+        try {
+            // The next term does not know the session, and answers each heartbeat by ending it.
+            runtime.led(2, Duration.ZERO);
+            flood.start();
+            while (flood.isAlive() && flood.getState() != Thread.State.TIMED_WAITING) {
+                Thread.yield();
+            }
+            assertThat(flood.isAlive()).isTrue();
+        } finally {
+            session.closing.unlock();
+        }
+
+        flood.join();
+        while (session.closed.size() < beats) {
+            Thread.sleep(10);
+        }
+        assertThat(session.closed).hasSize(beats).containsOnly("this manager does not know the session");
+    }
+
+    @Test
+    @Timeout(120)
+    void aFullMailboxDelaysNoLeaseAndOnlyACommitRenewsIt() throws InterruptedException {
+        var origin = new Task.Origin(new Id<>("db"), 1, new Id<>("revision"), 0);
+        Task task = Task.created(new Id<>("task"), origin, TaskState.RUNNING, Instant.EPOCH)
+                .assignedTo(LOUD, Instant.EPOCH)
+                .withFence(Optional.of(new Task.Fence("db", 1, true)));
+        var request = new Upward.OfLeases(
+                new LeaseRequest(Duration.ZERO, List.of(new LeaseRequest.Holder(task.id(), 1)), false));
+        session.closing.lock();
+        try {
+            runtime.led(2, Duration.ZERO);
+            state.apply(2, 2, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(new Change.Put(task)))));
+            for (int i = 0; i < 50_000; i++) {
+                say(new Upward.Heartbeat());
+            }
+
+            say(request);
+            log.interimProposals.take().accept(new Submission.NotLeader(Optional.empty()));
+            assertThat(session.grants).isEmpty();
+            say(request);
+            log.interimProposals.take().accept(new Submission.Committed(3));
+
+            assertThat(session.grants).flatExtracting(LeaseGrant::renewed).containsExactly(task.id());
+            assertThat(session.closed).isEmpty();
+        } finally {
+            session.closing.unlock();
+        }
+        while (!session.closed.contains("the leader has dropped messages while it was behind")) {
+            say(new Upward.Heartbeat());
+            Thread.sleep(10);
+        }
+    }
+
+    /// As objects, a message of 8 MB with such values would not fit into a small leader.
+    @Test
+    void aMessageOfVeryManyTinyValuesIsNotRead() {
+        say(new Upward.Drops(Collections.nCopies(400_000, new Id<>("a"))));
+
+        assertThat(session.closed).singleElement().asString().contains("cannot be read");
+    }
+
+    /// Each message is short, and takes more than half of what all nodes' decoded messages may take.
+    @Test
+    @Timeout(120)
+    void messagesOfAllNodesWaitUndecodedWhileTheLeaderIsBehind() throws InterruptedException {
+        var report = new Report(new Id<>("task"), TaskStatus.of(Instant.EPOCH, TaskState.RUNNING, ""));
+        byte[] one = Codec.BINARY.write(new Upward.Reports(List.of(report)));
+        int count = Codec.MEMORY_BYTES_MAX * 9 / 10 / (Codec.BINARY.measure(one).memoryBytes() - 300);
+        var large = new Upward.Reports(Collections.nCopies(count, report));
+        List<Thread> senders = new ArrayList<>();
+        session.closing.lock();
+        try {
+            runtime.led(2, Duration.ZERO);
+            say(new Upward.Heartbeat());
+            for (int i = 0; i < 6; i++) {
+                senders.add(Thread.ofPlatform().start(() -> say(large)));
+            }
+            while (senders.stream().anyMatch(sender -> sender.getState() != Thread.State.TIMED_WAITING)) {
+                Thread.yield();
+            }
+
+            assertThat(senders)
+                    .filteredOn(sender -> Arrays.stream(sender.getStackTrace())
+                            .anyMatch(call -> call.getMethodName().equals("offer")))
+                    .hasSize(1);
+        } finally {
+            session.closing.unlock();
+        }
+        for (Thread sender : senders) {
+            sender.join();
+        }
+    }
+
+    @Test
+    void aMessageAboutImagesWithoutContentIsNotRead() {
+        runtime.received(session, Codec.BINARY.write(Map.of("OfImages", Map.of())));
+
+        assertThat(session.closed).singleElement().asString().contains("cannot be read");
+    }
+
+    /// The leader copies them for each event and each task.
+    @Test
+    void aNodesNamesAndItsAddressAreShortAndPlain() {
+        String name = "\u001b" + "a".repeat(10_000);
+        Map<String, Object> said = Map.of(
+                "Hostname", name,
+                "Platform", Map.of("Architecture", name, "OS", name),
+                "Engine", Map.of("EngineVersion", name));
+
+        Node.Description read = Codec.BINARY.readLimited(Codec.BINARY.write(said), Node.Description.class);
+
+        assertThat(List.of(
+                        read.hostname(),
+                        read.platform().architecture(),
+                        read.platform().os(),
+                        read.engine().engineVersion()))
+                .containsOnly(" " + "a".repeat(254) + "...");
+        assertThat(ManagerRuntime.isAddress("fe80::1%1")).isTrue();
+        assertThat(ManagerRuntime.isAddress("fe80::1%" + "0".repeat(10_000))).isFalse();
+    }
+
+    /// The leader's first batch is never committed, so its queue would keep each request.
+    @Test
+    void aWorkersGreetingsWithAManagersAddressDoNotFillTheLeadersQueue() throws Exception {
+        byte[] hello = Codec.BINARY.write(new Upward.Hello(
+                Managers.description(), "", "192.168.0.2:2377"));
+        for (int i = 0; i <= Limits.DEFAULT.waitingRequests(); i++) {
+            var next = new Told();
+            runtime.received(next, hello);
+            runtime.sessionClosed(next);
+        }
+
+        assertThat(runtime.ask(new Command.PartNode(LOUD), Duration.ofSeconds(1)))
+                .isEqualTo(new Response.Unavailable("context deadline exceeded"));
+    }
+
+    @Test
+    void aMessageWithAVeryLongTextIsNotRead() {
+        say(new Upward.Drops(List.of(new Id<>("a".repeat(2 << 20)))));
+
+        assertThat(session.closed).singleElement().asString().contains("cannot be read");
+    }
+
+    /// Such a request is short, but takes 300 KB while it waits.
+    @Test
+    void requestsWithThousandsOfShortNamesDoNotWait() {
+        for (int i = 0; i <= 200; i++) {
+            say(new Upward.Hosts(new Id<>("guest"), "container", "open", Collections.nCopies(5000, "a"), "", false));
+        }
+        for (int i = 0; i < 200; i++) {
+            say(new Upward.Drops(List.of()));
+        }
+
+        assertThat(session.closed).isEmpty();
+    }
+
+    @Test
+    void aNodeNeitherFillsNorForgesTheLog() {
+        List<String> lines = new ArrayList<>();
+        Logger logger = Logger.getLogger(ManagerRuntime.class.getName());
+        logger.setFilter(line -> !lines.add(line.getMessage()));
+        try {
+            for (int i = 0; i < 3; i++) {
+                runtime.received(session, Codec.BINARY.write(Map.of("marker\n".repeat(5000) + i, Map.of())));
+            }
+        } finally {
+            logger.setFilter(null);
+        }
+
+        assertThat(lines).singleElement().asString().hasSizeLessThan(600).contains("marker?marker");
+    }
+
+    @Test
+    void oneNodesRequestsCannotBlockThoseOfOthers() {
+        for (int i = 0; i < 200; i++) {
+            say(new Upward.Drops(List.of()));
+        }
+        assertThat(session.closed).isEmpty();
+
+        say(new Upward.Drops(List.of()));
+
+        assertThat(session.closed).containsExactly("200 requests of this node are waiting already: try again later");
+    }
+}

@@ -1,0 +1,225 @@
+package io.panal.manager.runtime;
+
+import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.Credentials;
+import io.panal.consensus.identity.EncryptionKey;
+import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.identity.TlsFacts;
+import io.panal.consensus.link.CertificateRequests;
+import io.panal.consensus.link.ManagerLinks;
+import io.panal.consensus.log.ConsensusSettings;
+import io.panal.consensus.log.Retention;
+import io.panal.core.api.InitSettings;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.TaskSpec;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+
+/// Managers of one swarm in this process, each with its own log and port on the loopback device, without agents.
+final class Managers implements AutoCloseable {
+    static final Duration LIMIT = Duration.ofSeconds(30);
+
+    private final Path directory;
+    private final String host;
+    final Authority authority = Authority.create(Instant.now());
+    final String cluster = Ids.fresh();
+    private final List<Member> members = new ArrayList<>();
+
+    /// The IDs and addresses of one manager.
+    record Details(String clusterId, String nodeId, InetSocketAddress listenAddress, String advertiseAddress) {}
+
+    /// One manager with its files and its role.
+    final class Member {
+        final Details details;
+        final Identity identity;
+        final EncryptionKey diskKey = EncryptionKey.fresh();
+        final ManagerLinks links;
+        /// Generations that were created without it.
+        final List<Long> leftOut = new CopyOnWriteArrayList<>();
+
+        private ManagerRole manager;
+
+        private Member(Details details, Identity identity) {
+            this.details = details;
+            this.identity = identity;
+            links = new ManagerLinks(identity);
+            members.add(this);
+        }
+
+        Path log() {
+            return directory.resolve(details.nodeId());
+        }
+
+        ConsensusSettings settings() throws IOException {
+            return new ConsensusSettings(
+                    details.nodeId(),
+                    cluster,
+                    details.listenAddress(),
+                    details.advertiseAddress(),
+                    log(),
+                    diskKey,
+                    Retention.DEFAULT);
+        }
+
+        ManagerRole manager() {
+            return manager;
+        }
+
+        ManagerRole sit(ManagerRole.Beginning beginning) throws IOException {
+            manager = new ManagerRole(
+                    settings(),
+                    identity,
+                    beginning,
+                    links,
+                    new ManagerRole.Endings(() -> {}, () -> {}, leftOut::add, _ -> {}));
+            return manager;
+        }
+
+        Id<Node> id() {
+            return new Id<>(details.nodeId());
+        }
+
+        String address() {
+            return details.advertiseAddress();
+        }
+    }
+
+    Managers(Path directory) {
+        this(directory, "127.0.0.1");
+    }
+
+    /// @param host a loopback address
+    Managers(Path directory, String host) {
+        this.directory = directory;
+        this.host = host;
+    }
+
+    private Details details(String cluster, String node) throws IOException {
+        try (var socket = new ServerSocket(0, 1, InetAddress.ofLiteral(host))) {
+            String address = (host.contains(":") ? "[%s]:%d" : "%s:%d").formatted(host, socket.getLocalPort());
+            return new Details(cluster, node, (InetSocketAddress) socket.getLocalSocketAddress(), address);
+        }
+    }
+
+    static Node.Description description() {
+        return new Node.Description("host", new TaskSpec.Platform("x86_64", "linux"), new TaskSpec.Resources(2_000_000_000L, 4L << 30, List.of()),
+                new Node.Engine("0", Map.of(), List.of()), TlsFacts.NONE, List.of());
+    }
+
+    /// Creates the first manager; it leads when this returns.
+    Member initialize() throws Exception {
+        return initialize(InitSettings.NONE);
+    }
+
+    Member initialize(InitSettings settings) throws Exception {
+        Details details = details(cluster, Ids.fresh());
+        var founding = founding(settings, details, authority);
+        Member first = new Member(details, new Identity(founding.credentials()));
+        ManagerRole manager = first.sit(new ManagerRole.Beginning.Bootstrap());
+        await("the first leader", () -> leads(manager));
+        var create = new Command.CreateCluster(
+                founding.cluster(), Node.admitted(new Id<>(details.nodeId()), Node.Role.MANAGER, host).managingAt(details.advertiseAddress()).arrived(new Node.Arrival(description(), Node.Availability.ACTIVE, host)));
+        // On a busy host the first leadership may be lost and regained at once.
+        await("the swarm", () -> isDone(first, create));
+        return first;
+    }
+
+    static Founding founding(InitSettings settings, Details first, Authority authority)
+            throws IOException {
+        return Founding.of(
+                settings,
+                new Cluster.Addressing(List.of(), 0, 4789),
+                new NodeName(first.nodeId(), NodeRole.MANAGER, first.clusterId()),
+                authority);
+    }
+
+    static boolean leads(ManagerRole manager) {
+        try {
+            return manager.awaitLeadership(Duration.ZERO);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static boolean isDone(Member at, Command command) {
+        try {
+            return at.manager().submit(command, LIMIT) instanceof Response.Done
+                    || at.manager().view().cluster().isPresent();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static void done(Member at, Command command) throws InterruptedException {
+        Response response = at.manager().submit(command, LIMIT);
+        if (!(response instanceof Response.Done)) {
+            throw new AssertionError(command + ": " + response);
+        }
+    }
+
+    String token(Member at, NodeRole role) {
+        Cluster.JoinTokens tokens =
+                at.manager().view().cluster().orElseThrow().authority().joinTokens();
+        return role == NodeRole.MANAGER ? tokens.manager() : tokens.worker();
+    }
+
+    /// Creates a node with a certificate that does nothing.
+    Identity enrolled(Member at, NodeRole role) throws InterruptedException {
+        var joined = CertificateRequests.join(
+                at.address(),
+                SigningRequest.newKey(),
+                JoinToken.parse(token(at, role)).orElseThrow(),
+                "",
+                LIMIT);
+        if (joined instanceof CertificateRequests.Joined.Admitted(Credentials credentials)) {
+            return new Identity(credentials);
+        }
+        throw new AssertionError("not admitted: " + joined);
+    }
+
+    Member join(Member at) throws Exception {
+        Identity identity = enrolled(at, NodeRole.MANAGER);
+        Member joined = new Member(details(cluster, identity.name().nodeId()), identity);
+        var introduction = joined.links.introduce(at.address(), LIMIT);
+        ManagerRole manager = joined.sit(new ManagerRole.Beginning.Join(introduction));
+        joined.links.join(at.address(), manager.consensus(), LIMIT);
+
+        return joined;
+    }
+
+    static void await(String what, BooleanSupplier condition) throws InterruptedException {
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new AssertionError("still waiting for " + what);
+            }
+            Thread.sleep(20);
+        }
+    }
+
+    @Override
+    public void close() {
+        for (Member member : members) {
+            member.links.close();
+            member.manager().close();
+        }
+    }
+}

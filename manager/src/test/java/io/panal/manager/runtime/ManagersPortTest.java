@@ -1,0 +1,331 @@
+package io.panal.manager.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.log.Consensus;
+import io.panal.consensus.log.Member;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.kernel.testing.RequiresRoot;
+import io.panal.kernel.time.Deadline;
+import io.panal.manager.runtime.RawCalls.Said;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the managers' port against an attacker who knows its code but is not, or is no longer, in the swarm.
+@Timeout(180)
+@RequiresRoot
+class ManagersPortTest {
+    private static final long LATER_GENERATION = 99;
+
+    @TempDir
+    private Path directory;
+
+    private Managers managers;
+    private Managers.Member first;
+
+    @BeforeEach
+    void initialize() throws Exception {
+        managers = new Managers(directory);
+        first = managers.initialize();
+    }
+
+    @AfterEach
+    void close() {
+        managers.close();
+    }
+
+    private void demote(Identity node) throws InterruptedException {
+        Node known = first.manager().view().nodes().require(id(node));
+        Node.NodeSpec spec = known.spec();
+        Managers.done(
+                first,
+                new Command.UpdateNode(
+                        known.id(),
+                        known.meta().version().index(),
+                        new Node.NodeSpec(spec.name(), spec.labels(), Node.Role.WORKER, spec.availability())));
+    }
+
+    private void remove(Identity node) throws InterruptedException {
+        Managers.done(first, new Command.RemoveNode(id(node), true));
+    }
+
+    private static Id<Node> id(Identity node) {
+        return new Id<>(node.name().nodeId());
+    }
+
+    /// The token was used once, and the node was removed before it became a manager.
+    private Identity previousManager() throws Exception {
+        Identity previous = managers.enrolled(first, NodeRole.MANAGER);
+        demote(previous);
+        remove(previous);
+        return previous;
+    }
+
+    private String statement(long generation) {
+        return "panal swarm generation %d of %s".formatted(generation, managers.cluster);
+    }
+
+    @Test
+    void aGenerationWithoutProofIsIgnored() throws Exception {
+        for (Identity claimant : List.of(previousManager(), managers.enrolled(first, NodeRole.MANAGER))) {
+            try (var calls = new RawCalls(first.address(), Optional.of(claimant))) {
+                for (byte[] proof : List.of(new byte[0], new byte[70], managers.authority.sign(statement(1)))) {
+                    Said said = calls.call("Announce", RawCalls.announcement(LATER_GENERATION, proof));
+                    assertThat(said.code()).isEqualTo(Status.Code.OK);
+                }
+            }
+        }
+
+        assertThat(first.leftOut).isEmpty();
+        assertThat(Managers.leads(first.manager())).isTrue();
+    }
+
+    @Test
+    void aGenerationSignedByTheRootIsAcceptedFromAnyNode() throws Exception {
+        try (var calls = new RawCalls(first.address(), Optional.of(previousManager()))) {
+            Said _ = calls.call(
+                    "Announce",
+                    RawCalls.announcement(LATER_GENERATION, managers.authority.sign(statement(LATER_GENERATION))));
+        }
+
+        assertThat(first.leftOut).containsExactly(LATER_GENERATION);
+    }
+
+    @Test
+    void aNodeThatIsNoManagerLearnsNoAddressesAndIsNotStored() throws Exception {
+        Identity previous = previousManager();
+        try (var calls = new RawCalls(first.address(), Optional.of(previous))) {
+            Said said = calls.call("Announce", RawCalls.announcement(1, new byte[0]));
+
+            var in = new DataInputStream(new ByteArrayInputStream(said.content()));
+            assertThat(in.readLong()).isEqualTo(1);
+            assertThat(in.readInt()).as("addresses").isZero();
+            assertThat(in.readInt()).as("members, which it is none of").isEqualTo(1);
+        }
+        assertThat(first.manager().consensus().addresses())
+                .doesNotContainKey(previous.name().nodeId());
+    }
+
+    @Test
+    void everyCallChecksTheCallersRoleInTheState() throws Exception {
+        Identity worker = managers.enrolled(first, NodeRole.WORKER);
+        Identity removedWorker = managers.enrolled(first, NodeRole.WORKER);
+        remove(removedWorker);
+        Identity demoted = managers.enrolled(first, NodeRole.MANAGER);
+        demote(demoted);
+
+        for (String call : List.of("Renew", "Session", "Stream", "Relay", "Forward", "Introduce", "Join", "Announce")) {
+            assertRefused(Optional.empty(), call, "a certificate of this swarm is needed");
+        }
+        for (String call : List.of("Relay", "Forward", "Introduce", "Join", "Announce")) {
+            assertRefused(Optional.of(worker), call, "for the swarm's managers only");
+        }
+        for (String call : List.of("Relay", "Forward", "Introduce", "Join")) {
+            assertRefused(Optional.of(demoted), call, "node %s is not a manager of this swarm");
+            assertRefused(Optional.of(previousManager()), call, "node %s is not part of this swarm");
+        }
+        for (String call : List.of("Renew", "Session", "Stream")) {
+            assertRefused(Optional.of(removedWorker), call, "node %s is not part of this swarm");
+        }
+    }
+
+    private void assertRefused(Optional<Identity> caller, String call, String reason) throws Exception {
+        try (var calls = new RawCalls(first.address(), caller)) {
+            Said said = calls.call(call, new byte[] {ManagerCalls.VERSION});
+            assertThat(said.code()).as(call).isEqualTo(Status.Code.PERMISSION_DENIED);
+            assertThat(said.reason())
+                    .isEqualTo(reason.formatted(
+                            caller.map(known -> known.name().nodeId()).orElse("")));
+        }
+    }
+
+    @Test
+    void aCallThatWasOpenedBeforeItsNodeWasRemovedIsNotCarriedOut() throws Exception {
+        Identity patient = managers.enrolled(first, NodeRole.MANAGER);
+        try (var calls = new RawCalls(first.address(), Optional.of(patient))) {
+            assertThat(calls.call("Forward", new byte[] {ManagerCalls.VERSION}).code())
+                    .isEqualTo(Status.Code.OK);
+            RawCalls.Opened opened = calls.new Opened("panal.Link", "Forward");
+            demote(patient);
+
+            assertThat(opened.send(new byte[] {ManagerCalls.VERSION}).code()).isEqualTo(Status.Code.PERMISSION_DENIED);
+        }
+    }
+
+    @Test
+    void theTokenIsCheckedBeforeTheRestOfARequestToJoin() throws Exception {
+        var root = managers.authority.certificate();
+        byte[] request = RawCalls.bytes(out -> {
+            RawCalls.text(out, JoinToken.create(root, new SecureRandom()).toString());
+            RawCalls.text(out, "no request for a certificate");
+            RawCalls.text(out, "");
+        });
+        try (var calls = new RawCalls(first.address(), Optional.empty())) {
+            Said said = calls.call("Enroll", request);
+            assertThat(new String(said.content(), StandardCharsets.UTF_8))
+                    .contains("A valid join token is necessary to join this cluster");
+        }
+    }
+
+    @Test
+    void largeRequestsWithoutACertificateAreNotRead() throws Exception {
+        try (var calls = new RawCalls(first.address(), Optional.empty())) {
+            Said said = calls.call("Enroll", new byte[20 << 10]);
+            assertThat(said.code()).isEqualTo(Status.Code.PERMISSION_DENIED);
+            assertThat(said.reason()).isEqualTo("a request to join may have at most 16 KiB");
+            assertThat(calls.call("Enroll", new byte[1 << 20]).code()).isEqualTo(Status.Code.UNAVAILABLE);
+        }
+    }
+
+    @Test
+    void aStrangerThatOpensManyCallsLosesItsConnection() throws Exception {
+        try (var calls = new RawCalls(first.address(), Optional.empty())) {
+            RawCalls.Opened oldest = calls.new Opened("panal.Link", "Enroll");
+            for (int i = 0; i < 20; i++) {
+                calls.new Opened("panal.Link", "Enroll").hold(new byte[1]);
+            }
+
+            // gRPC sends what waits only when a request ends.
+            var _ = calls.call("Enroll", new byte[0]);
+            Managers.await("the end of the call", () -> oldest.said().isPresent());
+            assertThat(oldest.said().orElseThrow().reason()).contains("too many calls");
+        }
+    }
+
+    @Test
+    void compressedRequestsWithoutACertificateAreRefused() throws Exception {
+        try (var calls = new RawCalls(first.address(), Optional.empty())) {
+            Said said = calls.callCompressed("Enroll", new byte[4 << 20]);
+
+            assertThat(said.code()).isEqualTo(Status.Code.UNIMPLEMENTED);
+        }
+    }
+
+    @Test
+    void eachNodesOpenCallsHaveAMemoryLimit() throws Exception {
+        Identity removed = managers.enrolled(first, NodeRole.WORKER);
+        Identity worker = managers.enrolled(first, NodeRole.WORKER);
+        remove(removed);
+        byte[] large = new byte[4 << 20];
+        try (var calls = new RawCalls(first.address(), Optional.of(removed));
+                var others = new RawCalls(first.address(), Optional.of(worker))) {
+            List<RawCalls.Opened> open = new ArrayList<>();
+            for (int i = 0; i < 8; i++) {
+                RawCalls.Opened call = calls.new Opened("panal.Link", "Enroll");
+                call.hold(large);
+                open.add(call);
+            }
+
+            Managers.await(
+                    "the end of some",
+                    () -> open.stream().anyMatch(call -> call.said().isPresent()));
+            assertThat(others.call("Enroll", large).reason()).isEqualTo("a request to join may have at most 16 KiB");
+        }
+    }
+
+    @Test
+    void theSwarmCanBeRecreatedFromALogThatWasLeftOut() throws Exception {
+        Managers.Member second = managers.join(first);
+        Managers.Member third = managers.join(first);
+        Identity worker = managers.enrolled(first, NodeRole.WORKER);
+        Managers.await(
+                "the worker",
+                () -> second.manager().view().nodes().find(id(worker)).isPresent());
+        Path aside = directory.resolve("aside");
+
+        // The swarm is recreated on the first manager; the second is informed, and its user recreates the swarm
+        // there instead.
+        first.manager().consensus().removeOthers();
+        first.manager().close();
+        first.sit(new ManagerRole.Beginning.Restart());
+        first.manager().announce();
+        Managers.await("the word of it", () -> second.leftOut.contains(2L) && third.leftOut.contains(2L));
+        second.manager().close();
+        Consensus.putAside(second.log(), aside, 2);
+
+        assertThat(Consensus.bringBack(second.settings(), aside)).isTrue();
+        second.leftOut.clear();
+        second.sit(new ManagerRole.Beginning.Restart());
+        second.manager().consensus().removeOthers();
+        second.manager().close();
+        second.sit(new ManagerRole.Beginning.Restart());
+        Managers.await("its lead", () -> Managers.leads(second.manager()));
+        Managers.done(second, new Command.ForceNewCluster(second.id(), second.address()));
+        second.manager().announce();
+
+        Managers.await("the other's end", () -> !first.leftOut.isEmpty());
+        assertThat(second.leftOut).isEmpty();
+        assertThat(second.manager().view().nodes().find(id(worker))).isPresent();
+        assertThat(Managers.leads(second.manager())).isTrue();
+    }
+
+    @Test
+    void onlyALogThatWasPutAsideIsReopened() throws Exception {
+        assertThat(Consensus.bringBack(first.settings(), directory.resolve("aside")))
+                .isFalse();
+    }
+
+    /// Its user may switch it off next.
+    @Test
+    void aDemotionIsAnsweredWhenTheNodeHasLostItsVoteAlsoIfItLed() throws Exception {
+        Managers.Member second = managers.join(first);
+        assertThat(second.manager().catchUp(Managers.LIMIT)).isTrue();
+        Node node = first.manager().view().nodes().require(first.id());
+
+        Managers.done(
+                second,
+                new Command.UpdateNode(
+                        node.id(),
+                        node.meta().version().index(),
+                        node.inRole(Node.Role.WORKER).spec()));
+        first.manager().close();
+
+        assertThat(second.manager().consensus().members()).hasSize(1);
+        assertThat(second.manager().catchUp(Managers.LIMIT)).isTrue();
+    }
+
+    @Test
+    void aJoinerThatHasGoneHoldsUpADemotionOnlyForAWhile() throws Exception {
+        Managers.Member second = managers.join(first);
+        Consensus log = first.manager().consensus();
+        Thread.ofVirtual()
+                .start(new FutureTask<>(() -> log.addMember(new Member("gone.1", "127.0.0.1:1"), log.newestKey())));
+        Managers.await("the addition", () -> !log.voters().isSettled());
+        Node node = first.manager().view().nodes().require(second.id());
+        var demotion = new Command.UpdateNode(
+                node.id(),
+                node.meta().version().index(),
+                node.inRole(Node.Role.WORKER).spec());
+
+        assertThat(first.manager().submit(demotion, Duration.ofSeconds(5)).toString())
+                .contains("keep it running");
+
+        Deadline end = Deadline.after(Duration.ofSeconds(50));
+        while (!first.manager()
+                .state()
+                .await(view -> !ManagerRuntime.isLeaving(node.id(), view), Duration.ofSeconds(1))) {
+            assertThat(first.manager().catchUp(Managers.LIMIT)).isTrue();
+            assertThat(end.isOver()).as("the demotion still waits").isFalse();
+        }
+        assertThat(log.members()).hasSize(1);
+    }
+}

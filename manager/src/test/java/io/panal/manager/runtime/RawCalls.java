@@ -1,0 +1,157 @@
+package io.panal.manager.runtime;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.PinnedTrust;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Calls a manager's port like an attacker's own client.
+final class RawCalls implements AutoCloseable {
+    private final ManagedChannel channel;
+
+    /// The response to a call.
+    ///
+    /// @param content empty if it was refused
+    record Said(Status.Code code, String reason, byte[] content) {}
+
+    private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+        @Override
+        public InputStream stream(byte[] content) {
+            return new ByteArrayInputStream(content);
+        }
+
+        @Override
+        public byte[] parse(InputStream in) {
+            try {
+                return in.readAllBytes();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /// @param identity the certificate to send; empty sends none
+    RawCalls(String address, Optional<Identity> identity) throws IOException {
+        SslContextBuilder context = GrpcSslContexts.forClient().trustManager(PinnedTrust.anyone());
+        identity.ifPresent(shown -> context.keyManager(shown.keys()));
+        channel = NettyChannelBuilder.forTarget("dns:///" + address)
+                .sslContext(GrpcSslContexts.configure(context, SslProvider.JDK)
+                        .protocols("TLSv1.3")
+                        .build())
+                .overrideAuthority("swarm-manager")
+                .proxyDetector(_ -> null)
+                .disableRetry()
+                .build();
+    }
+
+    /// A call that is open, but not complete.
+    final class Opened {
+        private final CompletableFuture<Said> said = new CompletableFuture<>();
+        private final ClientCall<byte[], byte[]> call;
+
+        Opened(String service, String name) {
+            this(service, name, CallOptions.DEFAULT);
+        }
+
+        private Opened(String service, String name, CallOptions options) {
+            call = channel.newCall(
+                    MethodDescriptor.<byte[], byte[]>newBuilder()
+                            .setType(MethodDescriptor.MethodType.UNARY)
+                            .setFullMethodName(MethodDescriptor.generateFullMethodName(service, name))
+                            .setRequestMarshaller(new Bytes())
+                            .setResponseMarshaller(new Bytes())
+                            .build(),
+                    options.withDeadlineAfter(20, TimeUnit.SECONDS));
+            call.start(
+                    new ClientCall.Listener<>() {
+                        private byte[] content = new byte[0];
+
+                        @Override
+                        public void onMessage(byte[] message) {
+                            content = message;
+                        }
+
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            said.complete(new Said(status.getCode(), String.valueOf(status.getDescription()), content));
+                        }
+                    },
+                    new Metadata());
+            call.request(2);
+        }
+
+        /// Sends a request without ending it, so that the server waits for more.
+        void hold(byte[] request) {
+            call.sendMessage(request);
+        }
+
+        Optional<Said> said() {
+            return Optional.ofNullable(said.getNow(null));
+        }
+
+        Said send(byte[] request) throws Exception {
+            call.sendMessage(request);
+            call.halfClose();
+            return said.get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    Said call(String name, byte[] request) throws Exception {
+        return new Opened("panal.Link", name).send(request);
+    }
+
+    Said callCompressed(String name, byte[] request) throws Exception {
+        return new Opened("panal.Link", name, CallOptions.DEFAULT.withCompression("gzip")).send(request);
+    }
+
+    /// Writes a request in the protocol's format.
+    interface Writing {
+        void to(DataOutputStream out) throws IOException;
+    }
+
+    static byte[] bytes(Writing writing) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new DataOutputStream(bytes)) {
+            writing.to(out);
+        }
+        return bytes.toByteArray();
+    }
+
+    static void text(DataOutputStream out, String text) throws IOException {
+        byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
+        out.writeInt(encoded.length);
+        out.write(encoded);
+    }
+
+    static byte[] announcement(long generation, byte[] proof) throws IOException {
+        return bytes(out -> {
+            text(out, "127.0.0.1:1");
+            out.writeLong(generation);
+            out.writeInt(proof.length);
+            out.write(proof);
+        });
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+}

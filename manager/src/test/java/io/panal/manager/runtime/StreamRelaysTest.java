@@ -1,0 +1,45 @@
+package io.panal.manager.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.consensus.link.ByteStream;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+class StreamRelaysTest {
+    private record Queued(Queue<byte[]> messages) implements ByteStream {
+        @Override
+        public Optional<byte[]> receive() {
+            return Optional.ofNullable(messages.poll());
+        }
+
+        @Override
+        public void send(byte[] message) {
+            messages.add(message);
+        }
+
+        @Override
+        public void end() {}
+
+        @Override
+        public void abort(String reason) {}
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void aNodesHugeMessageDoesNotReachTheAskingManager() {
+        var node = new Queued(new ArrayDeque<>());
+        var asker = new Queued(new ArrayDeque<>());
+        node.send(new byte[300_000]);
+        node.send(new byte[7_900_000]);
+
+        assertThatThrownBy(() -> StreamRelays.pass(node, asker, StreamRelays.MESSAGE_BYTES_MAX))
+                .hasMessageContaining("more than 1024 KiB");
+        assertThat(asker.messages()).hasSize(1);
+    }
+}

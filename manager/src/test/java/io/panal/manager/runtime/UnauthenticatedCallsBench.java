@@ -1,0 +1,105 @@
+package io.panal.manager.runtime;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.kernel.time.Deadline;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/// Measures the processor time that requests to join with a wrong token cost a manager.
+///
+/// Arguments are the seconds to measure and the numbers of requests to try in each second: `...
+/// io.panal.manager.runtime.UnauthenticatedCallsBench 30 100`. Another process makes the requests, each over a new
+/// connection.
+final class UnauthenticatedCallsBench {
+    private static final Duration WARM_UP = Duration.ofSeconds(40);
+
+    private UnauthenticatedCallsBench() {}
+
+    public static void main(String[] arguments) throws Exception {
+        if (arguments.length == 3) {
+            ask(arguments[0], Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]));
+            return;
+        }
+        int seconds = Integer.parseInt(arguments[0]);
+        Path directory = Files.createTempDirectory("panal-strangers-");
+        try (var managers = new Managers(directory)) {
+            Managers.Member first = managers.initialize();
+            pass(WARM_UP);
+            double idle = share(seconds);
+            Process strangers = new ProcessBuilder(
+                            ProcessHandle.current().info().command().orElseThrow(),
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            UnauthenticatedCallsBench.class.getName(),
+                            first.address(),
+                            Long.toString(seconds + WARM_UP.toSeconds()),
+                            arguments[1])
+                    .inheritIO()
+                    .start();
+            pass(WARM_UP);
+            double busy = share(seconds);
+            strangers.waitFor();
+            System.out.printf(
+                    "idle %.2f %% of a core, with the requests %.2f %%: they cost %.2f %%%n",
+                    100 * idle, 100 * busy, 100 * (busy - idle));
+        }
+        System.exit(0);
+    }
+
+    private static void pass(Duration time) {
+        Deadline end = Deadline.after(time);
+        while (!end.isOver()) {
+            LockSupport.parkNanos(end.left().toNanos());
+        }
+    }
+
+    /// This process's share of one core.
+    private static double share(int seconds) {
+        var process = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        long begun = System.nanoTime();
+        long used = process.getProcessCpuTime();
+        pass(Duration.ofSeconds(seconds));
+        return (double) (process.getProcessCpuTime() - used) / (System.nanoTime() - begun);
+    }
+
+    private static void ask(String address, int seconds, int eachSecond) throws Exception {
+        var token = JoinToken.create(Authority.create(Instant.now()).certificate(), new SecureRandom());
+        byte[] request = RawCalls.bytes(out -> {
+            RawCalls.text(out, token.toString());
+            RawCalls.text(out, SigningRequest.text(SigningRequest.newKey()));
+            RawCalls.text(out, "");
+        });
+        var answered = new AtomicInteger();
+        var turnedAway = new AtomicInteger();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+                var clock = Executors.newSingleThreadScheduledExecutor()) {
+            var _ = clock.scheduleAtFixedRate(
+                    () -> threads.execute(() -> {
+                        try (var calls = new RawCalls(address, Optional.empty())) {
+                            boolean isAnswered = calls.call("Enroll", request).content().length > 0;
+                            (isAnswered ? answered : turnedAway).incrementAndGet();
+                        } catch (Exception _) {
+                            turnedAway.incrementAndGet();
+                        }
+                    }),
+                    0,
+                    1_000_000_000L / eachSecond,
+                    TimeUnit.NANOSECONDS);
+            pass(Duration.ofSeconds(seconds));
+            clock.shutdownNow();
+        }
+        System.out.printf("requests answered %d, turned away %d%n", answered.get(), turnedAway.get());
+    }
+}

@@ -1,0 +1,165 @@
+package io.panal.node.engine.cluster;
+
+import io.panal.containers.specification.Volumes;
+import io.panal.core.api.ApiRefusal;
+import io.panal.core.api.Lookup;
+import io.panal.core.codec.Codec;
+import io.panal.core.codec.Release;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
+import io.panal.core.volume.UncarriedVolumes;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.system.Questions;
+import io.panal.kernel.time.Deadline;
+import io.panal.node.swarm.Swarm;
+import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.CarryResult;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+
+/// The requests about Docker's volumes. A manager passes them on to any node; other daemons answer for their server.
+public record CarryCalls(Carrier local, Swarm swarm) {
+    private static final String RELEASE = "0.3.0";
+    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(45);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    public void routes(Router router) {
+        router.on(
+                        "GET",
+                        "/panal/docker/volumes",
+                        call -> respond(call, Interrupts.callOrFail(this::list, "context canceled")))
+                .on(
+                        "POST",
+                        "/panal/volumes/{name}/carry",
+                        call -> respond(call, Interrupts.callOrFail(() -> carry(call), "context canceled")));
+    }
+
+    private static void respond(Call call, Object body) throws IOException {
+        call.exchange().respondJson(200, Codec.JSON.write(body));
+    }
+
+    private List<Object> list() throws IOException, InterruptedException {
+        if (swarm.copy().isEmpty()) {
+            return List.of(shown("", "", local.respond(Optional.empty()), List.of()));
+        }
+        View view = swarm.view();
+        List<Node> nodes = view.nodes().all().stream()
+                .sorted(Comparator.comparing(Node::hostname))
+                .toList();
+        List<Carrier.Response> responses = ask(nodes, Optional.empty());
+        return IntStream.range(0, nodes.size())
+                .mapToObj(i -> shown(
+                        nodes.get(i).id().value(),
+                        nodes.get(i).hostname(),
+                        responses.get(i),
+                        listGuests(view, nodes.get(i))))
+                .toList();
+    }
+
+    /// Lists the plain containers that a node has on Panal's overlays, which the way back would cut off.
+    private static List<?> listGuests(View view, Node node) {
+        return view.guestsOn(node.id()).stream()
+                .map(guest -> Map.of(
+                        "Name",
+                                guest.attachment().aliases().stream()
+                                        .findFirst()
+                                        .orElse(guest.container()),
+                        "Networks",
+                                view
+                                        .networks()
+                                        .find(guest.network())
+                                        .map(network -> network.spec().name())
+                                        .stream()
+                                        .toList()))
+                .toList();
+    }
+
+    private static Object shown(String id, String hostname, Carrier.Response response, List<?> guests) {
+        return Map.of(
+                "NodeID", id,
+                "Hostname", hostname,
+                "Volumes", response.volumes(),
+                "Containers", response.containers(),
+                "Guests", guests,
+                "KnowsUsers", response.knowsUsers(),
+                "Error", response.error());
+    }
+
+    private List<Carrier.Response> ask(List<Node> nodes, Optional<Carrier.Carry> request) throws InterruptedException {
+        return Questions.<Node, Carrier.Response>askAll(nodes, node -> () -> ask(node, request), NODE_TIMEOUT).stream()
+                .map(response -> response.state() == Future.State.SUCCESS
+                        ? response.resultNow()
+                        : Carrier.Response.failed("the node does not answer: repeat the command"))
+                .toList();
+    }
+
+    private Carrier.Response ask(Node node, Optional<Carrier.Carry> request) throws InterruptedException {
+        String release = node.release();
+        if (Release.isOlder(release, RELEASE)) {
+            return Carrier.Response.failed("the node runs Panal %s: upgrade it first".formatted(release));
+        }
+        try {
+            return node.isDown()
+                    ? Carrier.Response.failed("the node is down: try again when it is back")
+                    : swarm.askCarrier(node.id(), request);
+        } catch (IOException failed) {
+            return Carrier.Response.failed(
+                    "the node does not answer (%s): repeat the command".formatted(failed.getMessage()));
+        }
+    }
+
+    private Object carry(Call call) throws IOException, InterruptedException {
+        String name = call.name("name");
+        String newName = call.query().text("as");
+        var carry = new Carrier.Carry(
+                name, newName.isEmpty() ? name : newName, call.query().isSet("back"));
+        String node = call.query().text("node");
+        CarryResult result = node.isEmpty() ? local.respond(Optional.of(carry)).result() : carryOn(node, carry);
+        if (result instanceof CarryResult.Failed(String reason)) {
+            throw new HttpRefusal(409, "could not carry volume %s: %s".formatted(name, reason));
+        }
+        return Map.of("IsChanged", result instanceof CarryResult.Carried);
+    }
+
+    private CarryResult carryOn(String name, Carrier.Carry carry) throws IOException, InterruptedException {
+        View view = swarm.view();
+        Node node;
+        try {
+            node = Lookup.node(view, name);
+        } catch (ApiRefusal refusal) {
+            throw new HttpRefusal(refusal.status(), String.valueOf(refusal.getMessage()));
+        }
+        Optional<String> reason = UncarriedVolumes.pinnedElsewhere(carry.inPanal(), node.id(), view);
+        if (reason.isPresent()) {
+            return new CarryResult.Failed(reason.get());
+        }
+        CarryResult result = ask(List.of(node), Optional.of(carry)).getFirst().result();
+ if (!(result instanceof CarryResult.Failed) && !Volumes.isUnnamed(carry.inPanal())) {
+            awaitLeader(
+                    new Command.ChangeVolume(carry.inPanal(), new VolumeRequest.Carried(node.id(), carry.isBack())));
+        }
+        return result;
+    }
+
+    /// Lets a deployment follow at once. The volume has changed sides whatever the leader says, and a swarm with
+    /// older nodes refuses the question.
+    private void awaitLeader(Command question) throws IOException, InterruptedException {
+        Deadline end = Deadline.after(LEADER_TIMEOUT);
+        while (swarm.submit(question) instanceof Response.Conflict && !end.isOver()) {
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+}

@@ -1,8 +1,0 @@
-/// This node as a manager: its copy of the state, its place in the log, and its port for other nodes. Start at
-/// [ManagerRole].
-///
-/// **Invariant:** carries out what core's manager decides; changes the state only through the log.
-@NullMarked
-package io.panal.node.manager;
-
-import org.jspecify.annotations.NullMarked;
