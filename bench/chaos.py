@@ -50,7 +50,7 @@ ALONE = ("change-address", "clone", "demote-beside-full-disk", "expire", "force-
 NAMED = {**dict.fromkeys(("power-off", "lose-power", "pause", "isolate", "deaf", "mute", "split", "force-new-cluster"), "is (down|unknown)"),
          **dict.fromkeys(("cut-one-link", "lose-packets"), "is down|does not vote|are lost between"),
          **dict.fromkeys(("full-disk", "demote-beside-full-disk"), "is full"),
-         "hang-containerd": "containerd does not answer", "drop-tunnel": "open 4789/udp", "drop-large": "only large ones",
+         "hang-containerd": "containerd does not respond", "drop-tunnel": "open 4789/udp", "drop-large": "only large ones",
          "wrong-clock": "clock", "clone": "seems to be a clone"}
 # After these, daemons start by themselves, and doctor is right to miss them until then. On a busy host that takes more than 30 s.
 RESTARTS = ("damage", "expire", "kill-all-managers", "kill-daemon", "rotate-unlock-key")
@@ -955,7 +955,7 @@ def summarise(swarm, clients, rounds):
                                  for config in retry(lambda: manager.must("GET", "/configs"), 30)))
             clients.register(manager)
     violations = collections.defaultdict(list)
-    found = [("no manager answers", None)] if not copies else itertools.chain(
+    found = [("no manager responds", None)] if not copies else itertools.chain(
         check_register(history), check_configs(history, [config[0] for config in copies[0]]), check_copies(copies), check_elections(rounds))
     for kind, evidence in found:
         violations[kind].append(evidence)

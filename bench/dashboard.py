@@ -3,7 +3,7 @@
 
     load      from a link until the overview, the list of services and the map are painted, with an empty cache
     change    from a request that scales a service until its row shows that all its tasks run
-    cost      processor time of the managers without and with an open dashboard, at rest and during a crash loop
+    cost      CPU time of the managers without and with an open dashboard, at rest and during a crash loop
     slow      through a relay that delays each answer and event: what the page says, and when it shows a change
     faults    a frozen manager, a lost quorum and a frozen dashboard: until the page says so, and until it is live again
 

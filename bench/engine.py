@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """One engine's work with images and containers: Panal and dockerd side by side, with the same docker client.
 
-    pull      pull and unpack an image of 300 MB from docker-registry: processor time of the engine and its containerd
+    pull      pull and unpack an image of 300 MB from docker-registry: CPU time of the engine and its containerd
     run       docker run --rm of a program that ends at once
     commit    a build step that writes 300 MB, and docker commit of as much
     backend   docker build of the challenge's backend, without and with the cache; run `mvn -f examples/challenge/backend package` before

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures routes on five machines, beside Traefik as a service of the same swarm.
 
-    speed    requests for each second of the proxy's processor time, and its resident memory: TLS, HTTP/1.1, kept connections, 4 kB
-    cost     the rate of one route, the daemon's part of the processor time at that rate, and an idle node; run it on two commits
+    speed    requests for each second of the proxy's CPU time, and its resident memory: TLS, HTTP/1.1, kept connections, 4 kB
+    cost     the rate of one route, the daemon's part of the CPU time at that rate, and an idle node; run it on two commits
     guards   needs --traefik: whether both answer alike for the same labels; speed behind a bcrypt password; other clients during a flood
     events   failed POST requests during an update, a rollback, a drain, a new route, a renewal and restarts of daemons
     routes   from a new service's first ready task until all nodes answer for it, alone and among --routes others

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Processor time of two idle daemons side by side, each a manager with five sleeping tasks, a volume and a published port.
+"""CPU time of two idle daemons side by side, each a manager with five sleeping tasks, a volume and a published port.
 
     bench/idle.py PANAL EARLIER_PANAL BUSYBOX [SECONDS]
 

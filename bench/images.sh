@@ -38,7 +38,7 @@ median() { sort -n | awk '{ all[NR] = $1 } END { print NR % 2 ? all[(NR + 1) / 2
 # figure FILE COLUMN TITLE: the median of the rounds, and each of them.
 figure() { echo "$3: $(cut -d ' ' -f "$2" "$1" | median) s ($(cut -d ' ' -f "$2" "$1" | xargs))"; }
 
-# The processor time of the machines' processes of this name, in hundredths of a second: in their own code, and in the kernel.
+# The CPU time of the machines' processes of this name, in hundredths of a second: in their own code, and in the kernel.
 ticks() {
     for process in $(pgrep -x "$1"); do
         ! grep -qs '/bench-[1-6]' "/proc/$process/cgroup" || cat "/proc/$process/stat"
@@ -162,9 +162,9 @@ token=$(on bench-1 swarm join-token -q worker)
 for machine in "${others[@]}"; do on "$machine" swarm join --token "$token" "$address:2377" >/dev/null; done
 for round in $(seq "$ROUNDS"); do panal_round "$round"; done >"$work/panal"
 figure "$work/panal" 1 "Panal, from service create to all tasks running"
-figure "$work/panal" 2 "  the daemons' processor time"
+figure "$work/panal" 2 "  the daemons' CPU time"
 figure "$work/panal" 3 "    of that, user time"
-figure "$work/panal" 4 "  containerd's processor time"
+figure "$work/panal" 4 "  containerd's CPU time"
 (logs)
 "$panal" machine rm -f -y bench-1 "${others[@]}" >/dev/null
 

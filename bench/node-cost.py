@@ -6,7 +6,7 @@
 PANAL is the program, DOCKER_DIR/bin has Docker's, and BUSYBOX is a static one. Panal uses crun if that is on the search path.
  
 Counted are all processes in the engine's network namespace (daemon, containerd, shims) with their ended children;
-memory is their proportional set size. A host with both kinds of control groups is shown only the first, as today's servers have one.
+memory is their proportional set size. A host with both kinds of cgroups is shown only the first, as today's servers have one.
 Needs root. Ends with 1 if a ratio is above its goal. Takes about three minutes.
 """
 import os, shutil, signal, statistics, subprocess, sys, tempfile, time

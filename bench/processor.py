@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Processor time of one started task, summed over all processes: Panal's against `ctr run` of the same containers, eight at a time.
+"""CPU time of one started task, summed over all processes: Panal's against `ctr run` of the same containers, eight at a time.
 
 Unlike the time on the wall it hardly changes with what else the machine does. The engine, its containerd and all shims are in a
-control group of their own; what runs in the containers' groups, `runc init` most of it, is added. The kernel's own threads are not in it.
+cgroup of their own; what runs in the containers' groups, `runc init` most of it, is added. The kernel's own threads are not in it.
 
     bench/processor.py [--size 50] [--rounds 3] [--only ctr,ctr-seccomp,panal] [--publish]
 
@@ -27,7 +27,7 @@ def enter():
 
 
 def used(group):
-    """Milliseconds that a control group and those below it have used, those that are gone among them."""
+    """Milliseconds that a cgroup and those below it have used, those that are gone among them."""
     try:
         if UNIFIED:
             with open(f"{GROUPS}/{group}/cpu.stat") as file:

@@ -4,7 +4,7 @@
     wake     from a request to a sleeping service until its answer; with --docker, beside `docker run -d` until its first answer
     load     wrk's load grows tenfold and falls again: seconds until the tasks run, and failed requests. --chart draws the run
     rounds   failed requests in --rounds of sleeping and waking; the leader is killed in some of them
-    sleepers what --sleepers services that sleep add to the processor time of each manager
+    sleepers what --sleepers services that sleep add to the CPU time of each manager
 
 Needs root, a built tree, the docker client and wrk. Takes about ten minutes.
 """

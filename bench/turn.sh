@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What the leader's turns and a manager's lists cost in processor time, alone with their state: no log, no links, no nodes.
+# What the leader's turns and a manager's lists cost in CPU time, alone with their state: no log, no links, no nodes.
 #   bench/turn.sh place NODES TASKS [SERVICES]          all tasks of new services placed
 #   bench/turn.sh more NODES SERVICES TASKS_OF_EACH     heap of a running task, one service more
 #   bench/turn.sh waiting NODES SERVICES TASKS_OF_EACH  one service more while those find no node or address

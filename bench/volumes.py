@@ -4,7 +4,7 @@
 Makes two machines on a new file system of each kind, and two databases of the same size: one in a pinned volume, one in a directory.
 
   move    pgbench writes while `panal volume move` moves the first; then while the second is stopped, copied with `tar | tar`, and started
-          on the other machine. The stop is the longest time without an answer on the published port. After each, pgbench's sums must agree
+          on the other machine. The stop is the longest time without a response on the published port. After each, pgbench's sums must agree
           and no acknowledged transaction may be missing
   speed   transactions a second of both, in turns
   health  the stop of a move, if the service has a health check with Docker's default times

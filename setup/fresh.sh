@@ -114,7 +114,7 @@ table ip $(echo "$name" | tr - _) {
 RULES
 [ "$(cat /proc/sys/net/ipv4/ip_forward)" = 1 ] || echo 1 >/proc/sys/net/ipv4/ip_forward
 
-# Its control groups are one group of this host's, seen as if they were all there is.
+# Its cgroups are one group of this host's, seen as if they were all there is.
 for hierarchy in /sys/fs/cgroup /sys/fs/cgroup/*; do
     [ -e "$hierarchy/cgroup.procs" ] && [ ! -L "$hierarchy" ] || continue
     mkdir -p "$hierarchy/$name" 2>/dev/null || continue

@@ -163,7 +163,7 @@ else
         || fail "the program for $architecture does not start under emulation"
     say "started under emulation: $started"
 fi
-# The cache for machines, TLS and stacks has 22 MB, and saves these commands 0.15 s of processor time.
+# The cache for machines, TLS and stacks has 22 MB, and saves these commands 0.15 s of CPU time.
 rm -f "$home/cache.log" "$home/machine.jsa"
 if [ -n "$unpacked" ]; then
     mv "$home" "$output/panal"

@@ -73,7 +73,7 @@ class Job:
 
     @property
     def is_filler(self):
-        """Pure tests start last, and take the processor time that the others leave."""
+        """Pure tests start last, and take the CPU time that the others leave."""
         return self.suite in PURE and self.module != CHECK
 
     @property

@@ -8,7 +8,7 @@ groups:
         for: 1m
         annotations:
           summary: "{{ $labels.object }} has a problem of the kind {{ $labels.kind }}"
-          description: Run panal doctor on a manager for its cause and cure.
+          description: Run panal doctor on a manager for its cause and remedy.
       # Only the node itself can say this.
       - alert: PanalNodeWithoutLeader
         expr: max by (job, object, severity) (panal_problem_since_seconds{scope="node", kind=~"leader|membership"})

@@ -247,7 +247,7 @@ def apparmor():
 
 @check("install")
 def limits():
-    """Limits reach the kernel's control groups of version 2, and hold."""
+    """Limits reach the kernel's cgroup v2, and hold."""
     ONE.needs_kernel()
     ONE.docker(f"run -d --name limited --memory 64m --memory-swap 96m --cpus 0.5 --pids-limit 40 --cpuset-cpus 0 {serving('limited')}")
     group = "/sys/fs/cgroup" + ONE.sh(f"sed -n s/^0:://p /proc/{ONE.docker('inspect -f {{.State.Pid}} limited')}/cgroup")

@@ -44,7 +44,7 @@ SCENARIOS = {"upgrade": (upgrade.upgrade, upgrade.SERVERS), "selftest": (selftes
 PARTS = [*HOST_PARTS, *SCENARIOS, "server", "faults"]
 WEEK = 7 * 24 * 3600
 INSIDE = [sys.executable, HERE / "run.py", "--inside", *sys.argv[1:]]
-# An empty /run, and a /sys that shows the new network, with the host's control groups.
+# An empty /run, and a /sys that shows the new network, with the host's cgroups.
 OWN_MOUNTS = """
 mount -t tmpfs tmpfs /run; mkdir /run/groups; mount --rbind /sys/fs/cgroup /run/groups
 mount -t sysfs sysfs /sys; mount --no-mtab --move /run/groups /sys/fs/cgroup

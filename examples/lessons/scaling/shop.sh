@@ -1,5 +1,5 @@
 #!/bin/bash
-# A request for /slow stays open for some seconds, and costs no processor time.
+# A request for /slow stays open for some seconds, and costs no CPU time.
 docker config inspect shop >/dev/null 2>&1 || docker config create shop - <<'END'
 server {
     listen 80;

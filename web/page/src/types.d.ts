@@ -114,7 +114,7 @@ interface NodeReason {
 interface Freshness {
     state: 'live' | 'slow' | 'stale';
     since: string;
-    /** It is the page's own server that does not answer. */
+    /** It is the page's own server that does not respond. */
     isCutOff: boolean;
 }
 

@@ -154,7 +154,7 @@ step('the picture changes a node', async () => {
     await page.locator('.lists').getByRole('button', { name: 'node1' }).click();
     // The node is down before its machine is. A machine that is deleted in between makes this request fail.
     await Promise.all([page.waitForResponse(/node1\/faults$/), choose('Faults of node1', 'Shut down')]);
-    await page.locator('.details', { hasText: 'Does not answer' }).waitFor();
+    await page.locator('.details', { hasText: 'Does not respond' }).waitFor();
     await choose('Change', 'Remove');
     await confirm('Remove');
     await until('/engine/nodes', (nodes) => nodes.length === 2);

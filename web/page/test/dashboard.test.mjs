@@ -30,7 +30,7 @@ test('each tab keeps its link, and asks for a new one when the server has starte
     const [owner, viewer] = [browser.page, await browser.page.context().newPage()];
 
     await owner.getByLabel('Link or token').fill(first.full);
-    assert.equal(await owner.getByText('The server does not answer.').count(), 0);
+    assert.equal(await owner.getByText('The server does not respond.').count(), 0);
     await owner.getByRole('button', { name: 'Enter' }).click();
     await owner.getByText('such.sock').first().waitFor();
     await viewer.goto(first.view);

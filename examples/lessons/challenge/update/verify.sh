@@ -5,4 +5,4 @@ second=$(docker service ps --filter desired-state=running --format '{{.Image}} {
 [ "$second" -ge 4 ] ||
     say "$second of 4 backends are of version 2." "$second de 4 backends son de la versión 2."
 curl --silent --max-time 8 http://127.0.0.1:8080/api/greetings | grep -q '"version" *: *"2"' ||
-    say "The application does not answer as version 2." "La aplicación no contesta como versión 2."
+    say "The application does not respond as version 2." "La aplicación no contesta como versión 2."

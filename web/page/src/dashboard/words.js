@@ -14,7 +14,7 @@ addWords({
     'dashboard.section.map': ['Map', 'Mapa'],
     'dashboard.noPage': ['There is no such page.', 'Esta página no existe.'],
     'dashboard.ended': ['This session has ended.', 'Esta sesión ha terminado.'],
-    'dashboard.earlierAnswer': ['This is an earlier answer.', 'Esta es una respuesta anterior.'],
+    'dashboard.earlierAnswer': ['This is an earlier response.', 'Esta es una respuesta anterior.'],
 
     'dashboard.actions': ['Actions', 'Acciones'],
     'dashboard.more': ['More', 'Más'],

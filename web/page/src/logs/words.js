@@ -30,7 +30,7 @@ addWords({
 
     'logs.broken': ['The log has broken off. It will go on where it stopped.', 'El registro se ha interrumpido. Seguirá donde se quedó.'],
     'logs.missing': ['Lines are missing: {why}', 'Faltan líneas: {why}'],
-    'logs.nodeAway': ['{node} does not answer', '{node} no responde'],
+    'logs.nodeAway': ['{node} does not respond', '{node} no responde'],
     'logs.incomplete': ['This download is incomplete: {why}', 'Esta descarga está incompleta: {why}'],
     'logs.tooLarge': ['it is too large for a browser; choose a shorter range', 'es demasiado grande para un navegador; elige un periodo más corto'],
 });

@@ -11,8 +11,8 @@ addWords({
     'freshness.age': ['{state} · {age} old', '{state} · de hace {age}'],
     'freshness.why.live': ['This is the present state.', 'Este es el estado actual.'],
     'freshness.why.slow': ['The manager answers slowly, so changes appear late.', 'El manager responde despacio: los cambios aparecen con retraso.'],
-    'freshness.why.stale': ['No manager answers; this is the last known state.', 'Ningún manager responde; este es el último estado conocido.'],
-    'freshness.why.server': ['The server of this page does not answer; this is the last known state.', 'El servidor de esta página no responde; este es el último estado conocido.'],
+    'freshness.why.stale': ['No manager responds; this is the last known state.', 'Ningún manager responde; este es el último estado conocido.'],
+    'freshness.why.server': ['The server of this page does not respond; this is the last known state.', 'El servidor de esta página no responde; este es el último estado conocido.'],
 });
 
 /** @param {number} seconds */

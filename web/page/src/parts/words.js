@@ -3,7 +3,7 @@ import { addWords } from '../words.js';
 addWords({
     'parts.cancel': ['Cancel', 'Cancelar'],
     'parts.dismiss': ['Dismiss', 'Cerrar el aviso'],
-    'parts.unreachable': ['The server does not answer.', 'El servidor no responde.'],
+    'parts.unreachable': ['The server does not respond.', 'El servidor no responde.'],
     'parts.refused': ['{reason}', 'No se ha podido hacer: «{reason}»'],
     'parts.unsaved': ['Discard your changes?', '¿Descartar tus cambios?'],
     'parts.unsavedIn': ['Your changes in {names} are not saved.', 'Tus cambios en {names} no están guardados.'],

@@ -73,7 +73,7 @@ const REASONS = [
 
     ["task {} listens on {}, not on the label's port {}", 'la tarea $1 escucha en el puerto $2, no en el $3 de la etiqueta'],
     ['task {} does not listen on port {} yet, or only on {}', 'la tarea $1 aún no escucha en el puerto $2, o solo en $3'],
-    ["accept the authority's terms first: panal route settings --accept-terms", 'acepta antes las condiciones de la autoridad: panal route settings --accept-terms'],
+    ["accept the CA's terms first: panal route settings --accept-terms", 'acepta antes las condiciones de la autoridad: panal route settings --accept-terms'],
     ['a wildcard needs your own certificate: name its secret in the label {}', 'un comodín necesita tu propio certificado: nombra su secreto en la etiqueta $1'],
     ['{} does not resolve: give it a DNS record with the address of a node (next attempt at {})', '$1 no se resuelve: crea un registro DNS con la dirección de un nodo (próximo intento: $2)'],
     ['{} points to {}, which is no node (next attempt at {})', '$1 apunta a $2, que no es un nodo (próximo intento: $3)'],
@@ -82,7 +82,7 @@ const REASONS = [
     ["your certificate expires soon: create a new secret, and name it in the service's label", 'tu certificado caduca pronto: crea otro secreto y nómbralo en la etiqueta del servicio'],
     ['this node does not serve its routes: port {} is in use by {"}; the routes open as soon as it is free', 'este nodo no sirve sus rutas: el puerto $1 está ocupado por $2; se abren en cuanto quede libre'],
     ['this node does not serve its routes: {"}', 'este nodo no sirve sus rutas: $1'],
-    ['its daemon does not answer', 'su daemon no responde'],
+    ['its daemon does not respond', 'su daemon no responde'],
 
     ['update in progress', 'actualización en curso'],
     ['update completed', 'actualización terminada'],
@@ -92,7 +92,7 @@ const REASONS = [
     ['update paused due to 5xx from the new tasks for {} of {} requests, and from the old ones for {}', 'actualización en pausa: 5xx de las tareas nuevas en $1 de $2 peticiones, y de las anteriores en el $3'],
     ['update rolled back due to 5xx from the new tasks for {} of {} requests, and from the old ones for {}', 'actualización revertida: 5xx de las tareas nuevas en $1 de $2 peticiones, y de las anteriores en el $3'],
     ['{} of the last {} requests got a status of 5xx', '$1 de las últimas $2 peticiones recibieron un estado 5xx'],
-    ['{} of the last {} requests timed out without an answer', '$1 de las últimas $2 peticiones se quedaron sin respuesta'],
+    ['{} of the last {} requests timed out without a response', '$1 de las últimas $2 peticiones se quedaron sin respuesta'],
     ['update paused due to failure or early termination of task {}: {*}', 'actualización en pausa: la tarea $1 falló: $2'],
     ['update rolled back due to failure or early termination of task {}: {*}', 'actualización revertida: la tarea $1 falló: $2'],
     ['rollback paused due to failure or early termination of task {}', 'rollback en pausa: la tarea $1 falló o terminó antes de tiempo'],

@@ -14,7 +14,7 @@ addWords({
     'routes.traffic': ['Requests to {name}', 'Peticiones a {name}'],
     'routes.rate': ['Requests a second', 'Peticiones por segundo'],
     'routes.failures': ['5xx and time-outs', '5xx y sin respuesta'],
-    'routes.wait': ['Mean time to answer', 'Tiempo medio de respuesta'],
+    'routes.wait': ['Mean response time', 'Tiempo medio de respuesta'],
     'routes.well': ['ready', 'preparada'],
     'routes.noTask': ['no task is ready', 'ninguna tarea está lista'],
     'routes.ordering': ['getting a certificate', 'obteniendo un certificado'],

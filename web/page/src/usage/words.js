@@ -1,14 +1,14 @@
 import { addWords } from '../words.js';
 
 addWords({
-    'usage.title': ['Processor and memory', 'Procesador y memoria'],
-    'usage.processor': ['Processor, in cores', 'Procesador, en núcleos'],
-    'usage.waitCpu': ['Waiting for a processor', 'Espera por un procesador'],
+    'usage.title': ['CPU and memory', 'CPU y memoria'],
+    'usage.processor': ['CPU, in cores', 'CPU, en núcleos'],
+    'usage.waitCpu': ['Waiting for a CPU', 'Espera por una CPU'],
     'usage.waitMemory': ['Waiting for memory', 'Espera por memoria'],
     'usage.waitIo': ['Waiting for disks', 'Espera por discos'],
     'usage.ofTime': ['of the time', 'del tiempo'],
-    'usage.starved': ['Processes wait for a processor {share} of the time. If cores look free, a limit or other machines withhold them.', 'Los procesos esperan un procesador el {share} del tiempo. Si hay núcleos que parecen libres, los retiene un límite u otras máquinas.'],
-    'usage.oneStarved': ['On one node, processes wait for a processor {share} of the time. Cores that look free are not available to them.', 'En un nodo, los procesos esperan un procesador el {share} del tiempo. Los núcleos que parecen libres no están a su alcance.'],
+    'usage.starved': ['Processes wait for a CPU {share} of the time. If cores look free, a limit or other machines withhold them.', 'Los procesos esperan una CPU el {share} del tiempo. Si hay núcleos que parecen libres, los retiene un límite u otras máquinas.'],
+    'usage.oneStarved': ['On one node, processes wait for a CPU {share} of the time. Cores that look free are not available to them.', 'En un nodo, los procesos esperan una CPU el {share} del tiempo. Los núcleos que parecen libres no están a su alcance.'],
     'usage.scaling': ['Scaling', 'Escalado'],
     'usage.requests': ['Open requests', 'Peticiones abiertas'],
     'usage.load': ['Load, in cores', 'Carga, en núcleos'],

@@ -9,10 +9,10 @@ describe('routes', () => {
         await run('docker service create -d --name routes-shop --replicas 0 --label io.panal.https=shop.test:80,shop.example.com:80 busybox');
         await open();
         await follow('shop.example.com');
-        await page.locator('tr', { hasText: 'https://shop.example.com' }).getByText("accept the authority's terms").waitFor();
+        await page.locator('tr', { hasText: 'https://shop.example.com' }).getByText("accept the CA's terms").waitFor();
         await page.locator('tr', { hasText: 'https://shop.test' }).getByText('this swarm').waitFor();
         await follow('routes-shop');
-        await page.locator('dd', { hasText: 'https://shop.example.com' }).getByText("accept the authority's terms").waitFor();
+        await page.locator('dd', { hasText: 'https://shop.example.com' }).getByText("accept the CA's terms").waitFor();
     });
 
     test('a route whose requests fail has curves', async () => {

@@ -342,7 +342,7 @@ public final class Exchange {
 
     private void begin() throws IOException {
         if (answered) {
-            throw new IllegalStateException("answered twice: %s %s".formatted(method(), path));
+            throw new IllegalStateException("responded twice: %s %s".formatted(method(), path));
         }
         answered = true;
         if (gone || !channel.isActive()) {

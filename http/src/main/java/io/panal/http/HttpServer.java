@@ -245,7 +245,7 @@ public final class HttpServer implements Closeable {
                 if (exchange.isClientGone()) {
                     throw new ClientGoneException();
                 }
-                throw new IllegalStateException("not answered: " + exchange);
+                throw new IllegalStateException("not responded: " + exchange);
             }
             exchange.finish();
         } catch (ClientGoneException | InterruptedIOException gone) {

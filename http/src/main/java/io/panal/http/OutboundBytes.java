@@ -50,7 +50,7 @@ final class OutboundBytes extends OutputStream {
     public synchronized void write(byte[] source, int offset, int length) throws IOException {
         Objects.checkFromIndexSize(offset, length, source.length);
         if (closed) {
-            throw new IOException("the answer was already complete");
+            throw new IOException("the response was already complete");
         }
         if (length >= BUFFER_BYTES) {
             if (isTrusted) {

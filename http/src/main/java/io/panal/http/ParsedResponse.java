@@ -52,7 +52,7 @@ public final class ParsedResponse extends BlockInput {
         });
         try {
             if (!(next() instanceof HttpResponse response)) {
-                throw new EOFException("it ended without an answer");
+                throw new EOFException("it ended without a response");
             }
             head = response;
         } catch (IOException failed) {
@@ -85,7 +85,7 @@ public final class ParsedResponse extends BlockInput {
         Object part = decoder.readInbound();
         if (part instanceof HttpObject parsed && parsed.decoderResult().isFailure()) {
             ReferenceCountUtil.release(part);
-            throw new IOException("its answer is not HTTP, or its head is too long");
+            throw new IOException("its response is not HTTP, or its head is too long");
         }
         return part;
     }
@@ -95,7 +95,7 @@ public final class ParsedResponse extends BlockInput {
         while (!waiting.hasRemaining() && !isOver) {
             Object part = next();
             if (part == null && status() != 101) {
-                throw new EOFException("its answer ended early");
+                throw new EOFException("its response ended early");
             }
             isOver = part == null || (part instanceof LastHttpContent && status() != 101);
             if ((part instanceof HttpContent content ? content.content() : part) instanceof ByteBuf bytes) {

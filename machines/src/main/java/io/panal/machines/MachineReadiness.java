@@ -65,7 +65,7 @@ final class MachineReadiness {
                     throw refusal("ended %d times".formatted(ends), log, notYet);
                 }
                 if (timeout.isOver(cpuSteps())) {
-                    throw refusal("does not answer " + timeout.spent(), log, notYet);
+                    throw refusal("does not respond " + timeout.spent(), log, notYet);
                 }
             }
             if (timeout.isReminderDue()) {
@@ -76,7 +76,7 @@ final class MachineReadiness {
     }
 
     static String reminder(Machine machine, ProgressTimeout timeout) {
-        return "%s of \"%s\" to answer (%d s)..."
+        return "%s of \"%s\" to respond (%d s)..."
                 .formatted(Machines.WAITING, machine.name(), timeout.waited().toSeconds());
     }
 

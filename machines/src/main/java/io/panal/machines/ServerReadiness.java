@@ -68,7 +68,7 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
 
     private MachineFailure silent(IOException cause, ProgressTimeout timeout) throws IOException {
         return new MachineFailure(
-                "the daemon at %s does not answer %s (%s). Its log ends with:%n%s"
+                "the daemon at %s does not respond %s (%s). Its log ends with:%n%s"
                         .formatted(
                                 server.machine().address(),
                                 timeout.spent(),

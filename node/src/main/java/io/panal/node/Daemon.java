@@ -414,7 +414,7 @@ public final class Daemon {
         } catch (IOException refused) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    () -> "could not reload the settings, the former ones remain reason=" + refused.getMessage());
+                    () -> "could not reload the settings, the previous ones remain reason=" + refused.getMessage());
         }
         systemd.ready();
     }

@@ -49,7 +49,7 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
             var _ = channel.write(ByteBuffer.wrap(PING.getBytes(StandardCharsets.US_ASCII)));
             return channel.read(ByteBuffer.allocate(1)) > 0;
         } catch (IOException silent) {
-            LOG.log(Level.WARNING, () -> "the daemon does not answer its own request reason=" + silent);
+            LOG.log(Level.WARNING, () -> "the daemon does not respond to its own request reason=" + silent);
             return false;
         }
     }

@@ -89,7 +89,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
     }
 
     void ready() {
-        send("READY=1\nSTATUS=answers the Engine API");
+        send("READY=1\nSTATUS=serves the Engine API");
     }
 
     /// Call [#ready] when the reload has ended.

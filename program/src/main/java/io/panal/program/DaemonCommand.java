@@ -28,13 +28,13 @@ final class DaemonCommand implements Subcommand.Action {
             -b, --bridge string   Not supported: make a network: docker network create -o com.docker.network.bridge.name=NAME
             --builder map   Ignored: docker builder prune empties the build cache
             --cdi-spec-dir list   Directories where vendors describe devices for docker run --device and --gpus (default "/etc/cdi", "/var/run/cdi")
-            --cgroup-parent string   Control group below which each container has its own (default "/panal")
+            --cgroup-parent string   Cgroup below which each container has its own (default "/panal")
             --config-file string   Daemon configuration file (default "/etc/panal/daemon.json")
             --containerd string   Ignored: the daemon runs a containerd of its own
             --containerd-namespace string   Ignored: the daemon runs a containerd of its own
             --containerd-plugins-namespace string   Ignored: the daemon runs a containerd of its own
-            --cpu-rt-period int   Not supported: say how much of the processors a container has: docker run --cpus
-            --cpu-rt-runtime int   Not supported: say how much of the processors a container has: docker run --cpus
+            --cpu-rt-period int   Not supported: say how much of the CPUs a container has: docker run --cpus
+            --cpu-rt-runtime int   Not supported: say how much of the CPUs a container has: docker run --cpus
             --cri-containerd   Not supported: the daemon's containerd is its own; run another one for Kubernetes
             --data-root string   Root directory of persistent state (default "/var/lib/panal")
             -D, --debug   Log what only developers need, as log-level debug does
@@ -51,14 +51,14 @@ final class DaemonCommand implements Subcommand.Action {
             --dns list   Name servers of containers, in place of the host's
             --dns-opt list   Resolver options of containers, in place of the host's
             --dns-search list   Search domains of containers, in place of the host's
-            --exec-opt list   Ignored: the daemon makes control groups itself; their limits are the same
+            --exec-opt list   Ignored: the daemon makes cgroups itself; their limits are the same
             --exec-root string   Root directory of sockets and of state that a reboot may take (default "/run/panal")
             --experimental   Ignored: it switches nothing on
             --feature map   Ignored: it switches nothing on
             --fixed-cidr string   Part of the default network's subnet that containers have addresses of
             --fixed-cidr-v6 string   IPv6 subnet of the default network
             -G, --group string   Group that may use the unix socket (default "docker", where there is one)
-            -H, --host list   Sockets that the API is answered on: unix://PATH, tcp://ADDRESS:PORT, fd:// (default "unix:///run/panal/docker.sock")
+            -H, --host list   Sockets that the API is served on: unix://PATH, tcp://ADDRESS:PORT, fd:// (default "unix:///run/panal/docker.sock")
             --host-gateway-ip list   Not supported: host-gateway is the host's address on the container's network
             --http-proxy string   Proxy for registries, downloads and backups without TLS
             --https-proxy string   Proxy for registries, downloads and backups with TLS
@@ -71,7 +71,7 @@ final class DaemonCommand implements Subcommand.Action {
             --insecure-registry list   Registries that need no valid certificate: HOST[:PORT], or a range of addresses
             --ip string   Address that ports are published on when a container on the default network names none
             --ip-forward   Not supported: networks of containers need it
-            --ip-forward-no-drop   The host may forward strangers' packets after the daemon has switched forwarding on
+            --ip-forward-no-drop   The host may forward untrusted packets after the daemon has switched forwarding on
             --ip-masq   Containers on the default network reach other hosts by this host's address (default true)
             --ip6tables   Not supported: networks and published ports are made of nf_tables, in a table of their own
             --iptables   Not supported: networks and published ports are made of nf_tables, in a table of their own
@@ -82,11 +82,11 @@ final class DaemonCommand implements Subcommand.Action {
             --log-format string   The daemon's own log: text or json (default "text")
             -l, --log-level string   The daemon's own log: debug, info, warn, error or fatal (default "info")
             --log-opt map   Options of that log driver
-            --made-images   Panal's own: make nginx, postgres and a few more from Debian's packages when no registry answers (default true)
+            --made-images   Panal's own: make nginx, postgres and a few more from Debian's packages when no registry responds (default true)
             --max-concurrent-downloads int   Ignored: three layers at once
             --max-concurrent-uploads int   Ignored: five layers at once
             --max-download-attempts int   Ignored: a download goes on where it broke off
-            --metrics-addr string   ADDRESS:PORT that answers /metrics for Prometheus and /healthz, without TLS
+            --metrics-addr string   ADDRESS:PORT that serves /metrics for Prometheus and /healthz, without TLS
             --mtu int   Largest packet on the default network, in bytes (default 1500)
             --network-control-plane-mtu int   Ignored: nodes talk by TCP
             --network-diagnostic-port int   Not supported: use panal network doctor

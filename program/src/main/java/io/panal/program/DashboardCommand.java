@@ -11,7 +11,7 @@ import java.io.IOException;
 /// `panal dashboard`: shows a cluster in the browser. Its classes are loaded only when it runs.
 final class DashboardCommand implements Subcommand.Action {
     private static final String OPTIONS = """
-            -H, --host list      A manager's engine, of Panal or Docker; repeat it to name several, of which any may answer (default the engine of other commands)
+            -H, --host list      A manager's engine, of Panal or Docker; repeat it to name several, of which any may respond (default the engine of other commands)
             --listen string      Address of the page; with TLS if other hosts can reach it (default "127.0.0.1:8881")
             --read-only          Refuse all changes to the cluster
             --tls                Use TLS to the engine; implied by --tlsverify

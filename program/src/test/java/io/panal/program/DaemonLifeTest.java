@@ -148,7 +148,7 @@ class DaemonLifeTest {
                 Map.of("NOTIFY_SOCKET", socket, "PATH", programs + ":" + System.getenv("PATH"));
         try (var daemon = new DaemonProcess(place, environment, List.of(), List.of())) {
             awaitTold("STATUS=starting: waits for containerd\n.*EXTEND_TIMEOUT_USEC=180000000\n.*READY=1");
-            assertThat(daemon.logged()).contains("waiting for containerd to answer");
+            assertThat(daemon.logged()).contains("waiting for containerd to respond");
         } finally {
             systemd.destroy();
         }

@@ -76,10 +76,10 @@ class SilentServersTest {
         awaitOutput("ps -f status=running --format {{.Names}}", "local");
         assertThat(docker("stop stopped")).isEqualTo("stopped");
         assertThat(docker("rm -f removed")).isEqualTo("removed");
-        assertThat(docker("start stopped")).contains("share/_data does not answer");
+        assertThat(docker("start stopped")).contains("share/_data does not respond");
         assertThat(docker("ps -f status=running --format {{.Names}}")).isEqualTo("local");
         assertThat(DaemonProcess.holds(
-                        () -> daemon.ask(daemon.socket(), "doctor").contains("share/_data does not answer")))
+                        () -> daemon.ask(daemon.socket(), "doctor").contains("share/_data does not respond")))
                 .isTrue();
 
         signalFileServer("CONT");
@@ -104,7 +104,7 @@ class SilentServersTest {
 
         awaitOutput("service ps --format {{.CurrentState}} near", "Running.*");
         assertThat(docker("service ps far")).doesNotContain("Failed");
-        awaitOutput("service ps --no-trunc --format {{.Error}} far", "(.*does not answer.*\\s*){8}");
+        awaitOutput("service ps --no-trunc --format {{.Error}} far", "(.*does not respond.*\\s*){8}");
         docker("service rm far");
         awaitOutput("volume rm disk", ".*is still being mounted.*");
         Files.createFile(place.resolve("run/host-stopping"));
@@ -124,7 +124,7 @@ class SilentServersTest {
         awaitOutput("ps -q -f status=running", "(\\w{12}\\s*){3}");
         docker("volume create -o type=cifs -o device=//files.test/share named");
         assertThat(docker("run --rm --network none -v named:/data " + BUSYBOX + " true"))
-                .contains("does not answer");
+                .contains("does not respond");
         assertThat(threadsInLookups()).hasSize(4).noneMatch(thread -> thread.contains("\" virtual "));
         daemon.signal("TERM");
         assertThat(daemon.exitCode()).contains(0);

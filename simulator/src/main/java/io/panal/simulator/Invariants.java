@@ -159,7 +159,7 @@ final class Invariants {
         boolean goesBack = now.status().state().compareTo(then.status().state()) < 0
                 || now.desiredState().compareTo(then.desiredState()) < 0;
         if (goesBack) {
-            throw new InvariantViolation("states only advance: task %s was %s (wanted %s), is %s (wanted %s)"
+            throw new InvariantViolation("states only advance: task %s was %s (desired %s), is %s (desired %s)"
                     .formatted(
                             now.id(),
                             then.status().state(),

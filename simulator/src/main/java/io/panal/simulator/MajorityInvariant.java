@@ -57,7 +57,7 @@ final class MajorityInvariant {
                 || leader.term() != term
                 || responses.stream().noneMatch(Response.Done.class::isInstance)) {
             throw new InvariantViolation(
-                    "a minority never disturbs the majority: %s led in term %d, answers %s; the log is %s"
+                    "a minority never disturbs the majority: %s led in term %d, responses %s; the log is %s"
                             .formatted(leader.machine(), term, responses, swarm.log()));
         }
     }

@@ -155,7 +155,7 @@ final class SharedLog extends Log {
                         isHeard
                                 ? new ManagerEvent.Committed(
                                         proposal.number(), proposal.by().view())
-                                : new ManagerEvent.Abandoned(proposal.number(), "the log did not answer in time"));
+                                : new ManagerEvent.Abandoned(proposal.number(), "the log did not respond in time"));
         spread();
     }
 

@@ -130,7 +130,7 @@ final class SimulatedEngine implements EngineTransport {
             case ApiResult.Costly costly ->
                 response(costly.response().apply(swarm.world().now()));
             case ApiResult.NotMine _ -> json(404, Map.of("message", "page not found"));
-            case ApiResult.Submit submit -> throw new IllegalStateException("not answered: " + submit);
+            case ApiResult.Submit submit -> throw new IllegalStateException("not responded: " + submit);
         };
     }
 

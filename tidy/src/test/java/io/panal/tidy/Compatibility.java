@@ -43,7 +43,7 @@ final class Compatibility {
             - **ignored**: the field has no effect, as in Docker, or none is needed. If a user may expect one, the client prints a warning.
             - **refused**: the request fails with status 400 and a message that names the field, unless the field is null, empty, zero or false.
 
-            Fields that are not on this page are ignored, as in Docker, with a warning where the answer has `Warnings` ([why](../decisions/unknown-fields.md)).
+            Fields that are not on this page are ignored, as in Docker, with a warning where the response has `Warnings` ([why](../decisions/unknown-fields.md)).
             The case of letters in a field's name does not matter. Clients of API 1.24 to 1.52 get the behaviour of their version (`OlderVersions`).
             """;
 
@@ -52,7 +52,7 @@ final class Compatibility {
             ## Keys in maps of options
 
             The table has the keys that Docker 28.5 honours in a network's `Options` and `IPAM.Options`, and in the `DriverOpts` of endpoints and
-            attachments (`OptionKeys`). Other keys are stored and ignored, as in Docker, with a warning where the answer has one.
+            attachments (`OptionKeys`). Other keys are stored and ignored, as in Docker, with a warning where the response has one.
             The options of volumes and logs are honoured or refused, unknown ones too, as in Docker. The exceptions are `mode` and `max-buffer-size`
             of logs, which are accepted: a log never delays a container.
 

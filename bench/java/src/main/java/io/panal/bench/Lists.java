@@ -77,6 +77,6 @@ final class Lists {
             int bytes = Codec.JSON.write(response.apply(Fleet.BEGIN.plusSeconds(60)).body().orElseThrow()).length;
             return "%.0f ms, %,d bytes".formatted((threads.getCurrentThreadCpuTime() - begin) / 1e6, bytes);
         }
-        throw new IllegalStateException("%s was answered with %s".formatted(path, result));
+        throw new IllegalStateException("%s got the response %s".formatted(path, result));
     }
 }

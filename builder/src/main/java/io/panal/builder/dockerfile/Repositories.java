@@ -215,7 +215,7 @@ final class Repositories {
                 if (process.exitValue() != 0) {
                     String said = beginning(complaints);
                     String advice = UNVERIFIED.matcher(said).find()
-                            ? "; if the server has a private authority, put its PEM certificate " + TlsFailures.SYSTEM
+                            ? "; if the server has a private CA, put its PEM certificate " + TlsFailures.SYSTEM
                             : "";
                     throw new BuildException("git %s failed: %s%s".formatted(words[0], said, advice));
                 }

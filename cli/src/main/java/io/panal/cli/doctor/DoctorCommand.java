@@ -151,7 +151,7 @@ public final class DoctorCommand implements Subcommand.Action {
         } catch (ExecutionException failed) {
             throw failed.getCause() instanceof IOException refused ? refused : new IOException(failed.getCause());
         } catch (TimeoutException _) {
-            throw new IOException("the daemon has not answered for %d s".formatted(TIMEOUT.toSeconds()));
+            throw new IOException("the daemon has not responded for %d s".formatted(TIMEOUT.toSeconds()));
         } catch (InterruptedException _) {
             throw Interrupts.failure("interrupted");
         }
@@ -196,7 +196,7 @@ public final class DoctorCommand implements Subcommand.Action {
                     checks,
                     "networks",
                     new Finding(
-                            "the daemon has switched forwarding on, and no firewall keeps this node from routing for strangers",
+                            "the daemon has switched forwarding on, and no firewall keeps this node from routing for untrusted clients",
                             "panal doctor --fix; if it is meant to be a router, set ip-forward-no-drop in daemon.json"));
         }
         // A manager whose disk takes no writes falls behind, and cannot list the nodes.

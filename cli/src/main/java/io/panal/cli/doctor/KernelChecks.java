@@ -75,7 +75,7 @@ final class KernelChecks {
         return missing.isEmpty()
                 ? List.of()
                 : List.of(new Finding(
-                        "there are no control groups for %s: containers cannot be limited"
+                        "there are no cgroups for %s: containers cannot be limited"
                                 .formatted(String.join(", ", missing)),
                         "add cgroup_enable=memory to the kernel's command line and reboot"));
     }

@@ -22,7 +22,7 @@ final class NetworkDoctor implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network doctor",
             "[OPTIONS]",
-            "Compare the networks in the nodes' kernels with the wanted state",
+            "Compare the networks in the nodes' kernels with the desired state",
             "--fix   Repair all differences\n" + CommandUsage.TABLE_FORMAT
                     + "--node list   Check only this node (can be repeated)\n",
             CommandUsage.Arity.NONE);
@@ -35,8 +35,8 @@ final class NetworkDoctor implements Subcommand.Action {
                     "Where", "WHERE",
                     "What", "WHAT",
                     "Found", "FOUND",
-                    "Wanted", "WANTED",
-                    "Mended", "MENDED"));
+                    "Wanted", "DESIRED",
+                    "Mended", "REPAIRED"));
 
     private NetworkDoctor() {}
 
@@ -89,7 +89,7 @@ final class NetworkDoctor implements Subcommand.Action {
         for (JsonObject node : nodes) {
             String error = node.text("Error");
             if (!error.isEmpty()) {
-                session.err().println("node %s did not answer: %s".formatted(name(node), error));
+                session.err().println("node %s did not respond: %s".formatted(name(node), error));
                 any = true;
             }
             for (String problem : node.texts("Problems")) {

@@ -41,14 +41,14 @@ final class RouteSettings implements Subcommand.Action {
             "[OPTIONS]",
             "Show or change the settings of all routes",
             TraefikReader.OPTIONS + """
-            --accept-terms   Accept the authority's terms, for Let's Encrypt those at letsencrypt.org/repository
+            --accept-terms   Accept the CA's terms, for Let's Encrypt those at letsencrypt.org/repository
             --check-names   Try a name from the leader before ordering its certificate; --check-names=false skips that
             --client-limit string   Connections, and open requests, of one client on a node; "" for 200 to 500, by its memory
             --directory string   Address of another ACME directory; "" for Let's Encrypt
             --directory-ca string   PEM file with the root of that directory's own certificate; "" for none
             --dns list   ZONE=SECRET: prove the names of a zone through DNS, also wildcards; ZONE= ends that
-            --eab string   Secret with EAB_KID and EAB_HMAC, for an authority that needs an account; "" for none
-            --email string   Contact for a new account at the authority
+            --eab string   Secret with EAB_KID and EAB_HMAC, for a CA that needs an account; "" for none
+            --email string   Contact for a new account at the CA
             --proxy-protocol   Expect the PROXY protocol from the trusted proxies; --proxy-protocol=false ends that
             --traefik-entrypoints string   Traefik's public entry points, with commas; "" for those at the ports 80 and 443
             --traefik-from string   Read Traefik's service at this daemon, such as unix:///var/run/docker.sock

@@ -19,7 +19,7 @@ import java.util.Set;
 /// Shows the progress of a move or a restore, until the services run with the new copy.
 final class TransferWatch {
     static final int INTERRUPTED = 130;
-    static final String TAKEOVER = "take-over";
+    static final String TAKEOVER = "failover";
 
     /// Long enough for the managers to elect a leader, and for a daemon to start again.
     static final Duration MANAGERS_TIMEOUT = Duration.ofSeconds(60);
@@ -67,7 +67,7 @@ final class TransferWatch {
         } catch (IOException silent) {
             if (session.elapsed().minus(answeredAt).compareTo(MANAGERS_TIMEOUT) > 0) {
                 throw CommandFailure.because(
-                        "the manager does not answer (%s); the %s may still succeed: look at `panal volume ls` on another manager"
+                        "the manager does not respond (%s); the %s may still succeed: look at `panal volume ls` on another manager"
                                 .formatted(silent.getMessage(), kind));
             }
             tell("manager", "waiting for the manager");
@@ -149,9 +149,9 @@ final class TransferWatch {
             for (JsonObject volume : volumes) {
                 String volumeName = volume.text("Name");
                 String previous = kind.equals("move")
-                        ? " Its former node keeps a copy for a day, as %s.moved-*.".formatted(volumeName)
+                        ? " Its previous node keeps a copy for a day, as %s.moved-*.".formatted(volumeName)
                         : volume.number("Epoch") > 1 && !kind.equals("recovery")
-                                ? " Its former files stay on their node as %1$s.replaced-*: see `panal volume copies %1$s`."
+                                ? " Its previous files stay on their node as %1$s.replaced-*: see `panal volume copies %1$s`."
                                         .formatted(volumeName)
                                 : "";
                 String loss = kind.equals(TAKEOVER) && volume.has("LastTakeover.LossSeconds")

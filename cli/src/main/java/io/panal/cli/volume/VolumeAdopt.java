@@ -38,7 +38,7 @@ final class VolumeAdopt {
             if (!found.texts("Silent").isEmpty()) {
                 session.out().flush();
                 session.err()
-                        .println("Warning: %s did not answer, and may have more."
+                        .println("Warning: %s did not respond, and may have more."
                                 .formatted(String.join(", ", found.texts("Silent"))));
             }
             return 0;
@@ -49,7 +49,7 @@ final class VolumeAdopt {
         var usage = CommandUsage.of(
                 "panal volume adopt",
                 "[OPTIONS] VOLUME NODE [COPY]",
-                "Replace a volume by a copy that a node has; its former files are set aside",
+                "Replace a volume by a copy that a node has; its previous files are set aside",
                 """
                 --only   Leave the other volumes of its service as they are
                 -q, --quiet   Suppress progress output

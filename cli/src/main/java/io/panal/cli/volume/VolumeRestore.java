@@ -26,7 +26,7 @@ final class VolumeRestore {
         var usage = CommandUsage.of(
                 "panal volume restore",
                 "[OPTIONS] VOLUME [SNAPSHOT|latest]",
-                "Replace a volume by its last good backup, or by SNAPSHOT; its former files are set aside",
+                "Replace a volume by its last good backup, or by SNAPSHOT; its previous files are set aside",
                 "--as string   Restore into this other volume\n" + FROM + """
                 --node string   Node that gets the volume (default: its own, if that is up)
                 --only   Leave the other volumes of its service as they are
@@ -86,7 +86,7 @@ final class VolumeRestore {
             session.out().flush();
             session.err()
                     .println(
-                            "Warning: secret %s has changed since this snapshot of %s. If the data has the former password or key, the application is locked out: give its services the former secret again, or change it in the data."
+                            "Warning: secret %s has changed since this snapshot of %s. If the data has the previous password or key, the application is locked out: give its services the previous secret again, or change it in the data."
                                     .formatted(secret, name));
         }
         return begun.text("ID");

@@ -136,7 +136,7 @@ class HostChecksTest {
         isCured(KernelChecks.nftables(host), "no nf_tables", "modprobe nf_tables");
 
         write("/sys/fs/cgroup/cgroup.controllers", "cpu pids\n");
-        isCured(KernelChecks.controlGroups(host), "no control groups for memory", "cgroup_enable=memory");
+        isCured(KernelChecks.controlGroups(host), "no cgroups for memory", "cgroup_enable=memory");
     }
 
     @Test

@@ -29,7 +29,7 @@ class NetworkDoctorTest {
     private static final String BROKEN = NODES.formatted("swarm", "", """
             {"Where":"node","What":"interface ingress0","Found":"missing","Wanted":"present"}""", "");
     private static final String TABLE = """
-            NODE      WHERE     WHAT                 FOUND     WANTED
+            NODE      WHERE     WHAT                 FOUND     DESIRED
             m2        node      interface ingress0   missing   present
             """;
 
@@ -89,7 +89,7 @@ class NetworkDoctorTest {
         state = NODES.formatted("swarm", "it is down: heartbeat failure", "", "");
         assertThat(run()).isEqualTo(1);
         assertThat(printed.toString(StandardCharsets.UTF_8))
-                .isEqualTo("node m2 did not answer: it is down: heartbeat failure\n");
+                .isEqualTo("node m2 did not respond: it is down: heartbeat failure\n");
     }
 
     @Test

@@ -141,7 +141,7 @@ public final class HttpConnection implements EngineTransport {
     private static Response readResponse(InputStream in, boolean headOnly) throws IOException {
         String line = line(in);
         if (!line.startsWith("HTTP/1.") || line.length() < 12) {
-            throw new IOException("error during connect: the program that answers is not a Docker daemon");
+            throw new IOException("error during connect: the program that responds is not a Docker daemon");
         }
         int status = Integer.parseInt(line.substring(9, 12));
         Map<String, String> headers = new HashMap<>();

@@ -58,7 +58,7 @@ record Wire(InputStream in, OutputStream out, AutoCloseable closing) {
                     || (cause instanceof CertPathValidatorException invalid
                             && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR)) {
                 return "the server's certificate is signed by an unknown authority."
-                        + " If an administrator has replaced the authority, ask for the new ca.pem";
+                        + " If an administrator has replaced the CA, ask for the new ca.pem";
             }
         }
         return String.valueOf(failure.getMessage());

@@ -57,7 +57,7 @@ public final class SwarmImport {
                     isDry
                             ? "Nothing was changed. Not everything can move yet."
                             : Findings.section(
-                                    "The rest is copied. Mend this, and import again:", findings.obstacles()));
+                                    "The rest is copied. Fix this, and import again:", findings.obstacles()));
         }
         swarms.say(isDry ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
     }

@@ -115,7 +115,7 @@ final class Normalization {
                         + mapping.text(otherwise.substring(brace + 1, otherwise.length() - 1))
                                 .orElse("");
         if (!(key.shape() instanceof KeyShape.Value(ValueKind kind, List<String> _))) {
-            throw new IllegalStateException("only a single value may be usual: " + key);
+            throw new IllegalStateException("only a single value may be a default: " + key);
         }
         return kind == ValueKind.SOURCE
                 ? Optional.of(Scalar.quoted(place, surroundings.path(text)))

@@ -44,7 +44,7 @@ final class CfsslClient {
             body = Codec.JSON.parse(response.body());
         } catch (Codec.Malformed malformed) {
             throw new IOException(
-                    "its answer (status %d) is not JSON; the URL usually ends with /api/v1/cfssl/sign"
+                    "its response (status %d) is not JSON; the URL usually ends with /api/v1/cfssl/sign"
                             .formatted(response.statusCode()),
                     malformed);
         }
@@ -55,7 +55,7 @@ final class CfsslClient {
         }
         return Pem.certificates(body.at("/result/certificate").asString("")).stream()
                 .findFirst()
-                .orElseThrow(() -> new IOException("its answer contains no certificate"));
+                .orElseThrow(() -> new IOException("its response contains no certificate"));
     }
 
     private HttpResponse<byte[]> post(String url, byte[] body, Duration limit) throws IOException {
@@ -75,7 +75,7 @@ final class CfsslClient {
         } catch (IllegalArgumentException e) {
             throw new IOException("the URL is invalid", e);
         } catch (TimeoutException e) {
-            throw new IOException("it did not answer within %d ms".formatted(limit.toMillis()), e);
+            throw new IOException("it did not respond within %d ms".formatted(limit.toMillis()), e);
         } catch (ExecutionException e) {
             throw new IOException(reason(e), e);
         } catch (InterruptedException _) {
@@ -97,7 +97,7 @@ final class CfsslClient {
                         .formatted(said);
             }
             if (said.contains("exceeds capacity")) {
-                return "its answer is larger than %d KiB".formatted(RESPONSE_BYTES_MAX >> 10);
+                return "its response is larger than %d KiB".formatted(RESPONSE_BYTES_MAX >> 10);
             }
         }
         return "the connection failed (%s); check that it uses TLS and accepts this manager's certificate"

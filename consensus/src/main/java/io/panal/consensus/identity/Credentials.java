@@ -42,7 +42,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
             throw new IOException("the certificate is for another key");
         }
         if (!new TrustedRoots(credentials.roots).signed(credentials.chain)) {
-            throw new IOException("no trusted authority has signed the certificate");
+            throw new IOException("no trusted CA has signed the certificate");
         }
         return credentials;
     }

@@ -47,7 +47,7 @@ sealed interface IssuedCertificate {
             case 1 -> new Refused(LinkProtocol.readText(in));
             case 2 -> new Elsewhere(LinkProtocol.readText(in));
             case 3 -> new Later(LinkProtocol.readText(in));
-            default -> throw new IOException("an answer of an unknown kind: " + kind);
+            default -> throw new IOException("a response of an unknown kind: " + kind);
         };
     }
 }

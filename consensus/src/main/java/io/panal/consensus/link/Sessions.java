@@ -207,9 +207,9 @@ final class Sessions {
                 return answered;
             } catch (TimeoutException _) {
                 future.cancel(false);
-                throw new IOException("node " + peer.nodeId() + " has not answered for " + OPEN_SECONDS + " s");
+                throw new IOException("node " + peer.nodeId() + " has not responded for " + OPEN_SECONDS + " s");
             } catch (ExecutionException e) {
-                throw new IllegalStateException("a stream's answer could not be delivered", e);
+                throw new IllegalStateException("a stream's response could not be delivered", e);
             } finally {
                 awaited.remove(number);
             }

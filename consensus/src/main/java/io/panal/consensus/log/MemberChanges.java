@@ -204,7 +204,7 @@ final class MemberChanges {
         } catch (ExecutionException e) {
             return new ChangeResult.Failed(String.valueOf(e.getCause()));
         } catch (TimeoutException _) {
-            return new ChangeResult.Failed("no answer within " + LIMIT.toSeconds() + " s");
+            return new ChangeResult.Failed("no response within " + LIMIT.toSeconds() + " s");
         }
     }
 

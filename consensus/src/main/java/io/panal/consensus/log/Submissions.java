@@ -76,7 +76,7 @@ final class Submissions {
         try {
             return response.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
-            return new Submission.Unknown("no answer within " + limit.toSeconds() + " s");
+            return new Submission.Unknown("no response within " + limit.toSeconds() + " s");
         } catch (ExecutionException e) {
             throw new IllegalStateException("an outcome is never an exception", e);
         }

@@ -280,7 +280,7 @@ public final class TaskFences implements AutoCloseable {
         if (lease != null) {
             if (!Files.isDirectory(Freezer.of(settings.cgroup(plan)).directory())) {
                 throw ContainersException.failed(
-                        "a fence needs control groups of version 2, or the freezer of version 1");
+                        "a fence needs cgroup v2, or the freezer of version 1");
             }
             include(plan, guardOf(task.get()));
             apply(task.get(), lease);

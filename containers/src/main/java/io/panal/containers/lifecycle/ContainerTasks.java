@@ -176,7 +176,7 @@ final class ContainerTasks {
         delete(container, true);
         HostMounts.unmount(root);
         FileTrees.delete(bundle);
-        LOG.log(Level.INFO, () -> "bundle of a former task removed id=" + container.id());
+        LOG.log(Level.INFO, () -> "bundle of a previous task removed id=" + container.id());
     }
 
     /// The record is stored before the process runs, so that the next daemon knows of every process.

@@ -83,7 +83,7 @@ final class Lifecycle {
                     volumes.releaseAll(container.plan());
                 }
                 case LifeEffect.Disconnect _ -> supervisor.disconnect(container.view());
-                case LifeEffect.Respond _ -> throw new IllegalStateException("answers go to callers: " + effect);
+                case LifeEffect.Respond _ -> throw new IllegalStateException("responses go to callers: " + effect);
             }
             return Optional.empty();
         } catch (IOException failed) {

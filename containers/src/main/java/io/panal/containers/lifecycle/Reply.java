@@ -31,7 +31,7 @@ public final class Reply implements AutoCloseable {
         if (accepted() instanceof LifeEffect.Ended(int code)) {
             return code;
         }
-        throw new IllegalStateException("not the answer to a wait: " + outcome);
+        throw new IllegalStateException("not the response to a wait: " + outcome);
     }
 
     /// Waits for the answer, whatever interrupts the caller.

@@ -54,7 +54,7 @@ public final class RuntimeWatch {
         if (!containerd.isWorking()) {
             return List.of(Condition.critical(
                     Kind.RUNTIME,
-                    "containerd does not answer, so no container starts or stops",
+                    "containerd does not respond, so no container starts or stops",
                     Cure.KILL_CONTAINERD.text(containerd.socket().resolveSibling("containerd.pid"))));
         }
         killed.values().removeIf(Deadline::isOver);
@@ -136,7 +136,7 @@ public final class RuntimeWatch {
         }
         return about(
                 container,
-                "the shim of container %s does not answer, so its state and health are unknown",
+                "the shim of container %s does not respond, so its state and health are unknown",
                 shim.map(process -> Cure.KILL_SHIM.text(process.pid())).orElse(Cure.END_SHIM.text()));
     }
 

@@ -190,7 +190,7 @@ public final class Forwarders implements AutoCloseable {
                                 receiver(work.plan),
                                 work.plan.sender().name(),
                                 group.size() > 1 ? " and others" : "",
-                                work.failure.orElse("it does not answer")),
+                                work.failure.orElse("it does not respond")),
                 Cure.START_LOG_RECEIVER.text()));
     }
 

@@ -76,7 +76,7 @@ public final class ContainersException extends IOException {
             return "no process can be started: the container or this host has reached its limit of processes; see `panal doctor`";
         }
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            return "containerd has not answered in time; see `panal doctor`";
+            return "containerd has not responded in time; see `panal doctor`";
         }
         // containerd adds an internal path at the beginning and the kind of error at the end, which do not help
         // users.

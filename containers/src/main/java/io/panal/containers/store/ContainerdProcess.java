@@ -199,13 +199,13 @@ public final class ContainerdProcess implements AutoCloseable {
                 throw new IOException("containerd ended while it started; see " + state.resolve("containerd.log"));
             }
             if (timeout.isOver(ProcessActivity.of(process))) {
-                throw new IOException("containerd does not answer on %s %s; see %s"
+                throw new IOException("containerd does not respond on %s %s; see %s"
                         .formatted(socket(), timeout.spent(), state.resolve("containerd.log")));
             }
             if (timeout.isReminderDue()) {
                 LOG.log(
                         Level.INFO,
-                        () -> "waiting for containerd to answer pid=%d seconds=%d"
+                        () -> "waiting for containerd to respond pid=%d seconds=%d"
                                 .formatted(process.pid(), timeout.waited().toSeconds()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

@@ -60,7 +60,7 @@ public final class DiskWatch {
                                 ? Condition.critical(Kind.DISK, frozen(data), Cure.THAW_DISK.text(data))
                                 : Condition.critical(
                                         Kind.DISK,
-                                        "the disk of %s does not answer, so every write waits".formatted(data),
+                                        "the disk of %s does not respond, so every write waits".formatted(data),
                                         Cure.CHECK_DISK.text()))
                         .withSubject(Condition.STALL)
                         .withSince(open.since()));
@@ -150,7 +150,7 @@ public final class DiskWatch {
                 ? Condition.warning(Kind.VOLUMES, frozen(path), Cure.THAW_DISK.text(path))
                 : Condition.warning(
                         Kind.VOLUMES,
-                        "the file system of %s does not answer, so its containers wait".formatted(path),
+                        "the file system of %s does not respond, so its containers wait".formatted(path),
                         Cure.RESTORE_SHARE.text());
     }
 

@@ -155,7 +155,7 @@ public final class ClusterApi {
                 new ApiResult.Listed(RouteStatus.all(view).stream().map(Codec.JSON::tree));
             case ROUTE_AUTHORITY -> RouteCalls.authority(view);
             case ROUTE_RENEW -> RouteCalls.renew(name.toLowerCase(Locale.ROOT), view);
-            case Operation other -> throw new IllegalStateException("the cluster does not answer " + other);
+            case Operation other -> throw new IllegalStateException("the cluster does not respond " + other);
         };
     }
 

@@ -20,7 +20,7 @@ final class RouteCalls {
         return view.issuer()
                 .map(issuer -> ApiResult.Answered.json(200, Map.of("Certificate", issuer.rootCertificate())))
                 .orElseGet(
-                        () -> ApiResult.Answered.refused(404, "the swarm creates its authority with its first route"));
+                        () -> ApiResult.Answered.refused(404, "the swarm creates its CA with its first route"));
     }
 
     static ApiResult renew(String host, View view) {

@@ -61,7 +61,7 @@ public final class FenceWarnings {
                         spec.name(),
                         spec.settings().value(Label.FENCE)
                                 ? Label.FENCE.key()
-                                : "its volume's take-over implies " + Label.FENCE.key(),
+                                : "its volume's failover implies " + Label.FENCE.key(),
                         Fences.LEASE.toSeconds(),
                         view.managers().size() < 3 ? ". This swarm loses its quorum with any manager: use three" : "",
                         isStartFirst ? ". It is updated stop-first, not start-first" : "");

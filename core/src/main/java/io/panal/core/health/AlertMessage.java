@@ -129,7 +129,7 @@ public record AlertMessage(
     private String text(Id<Cluster> swarm) {
         List<String> lines = new ArrayList<>();
         firing.forEach(problem ->
-                lines.add("%s: %s\nCure: %s".formatted(problem.severity(), summary(problem), problem.cure())));
+                lines.add("%s: %s\nRemedy: %s".formatted(problem.severity(), summary(problem), problem.cure())));
         resolved.forEach(problem -> lines.add("RESOLVED: " + problem.cause()));
         return "Panal swarm %.12s\n%s".formatted(swarm.value(), String.join("\n", lines));
     }

@@ -19,7 +19,7 @@ public final class LostLeader {
         List<String> silent = named(managers, Candidacy.Response.SILENT);
         List<String> closed = named(managers, Candidacy.Response.REFUSES);
         String cause = "this manager finds no leader, so it knows nothing of the swarm"
-                + (silent.isEmpty() ? "" : "; no answer comes from " + Problems.some(silent))
+                + (silent.isEmpty() ? "" : "; no response comes from " + Problems.some(silent))
                 + (closed.isEmpty() ? "" : "; no manager listens on " + Problems.some(closed));
         int majority = (managers.size() + 1) / 2 + 1;
         if (managers.size() + 1 - silent.size() - closed.size() >= majority) {

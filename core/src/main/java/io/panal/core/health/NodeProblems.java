@@ -124,7 +124,7 @@ final class NodeProblems {
                 : "run `panal doctor` on " + name;
         if (lacksVote(node, seen)) {
             String reason = node.waitsFor().isEmpty()
-                    ? "it does not answer the leader at "
+                    ? "it does not respond to the leader at "
                             + node.managerAddress().orElse("")
                     : node.waitsFor();
             return Optional.of(Condition.critical(
@@ -166,7 +166,7 @@ final class NodeProblems {
             String risk = answering > voters.size() / 2 + 1 ? "" : ": if one more fails, the swarm cannot be changed";
             Condition few = Condition.warning(
                     Kind.QUORUM,
-                    "only %d of %d managers answer%s".formatted(answering, voters.size(), risk),
+                    "only %d of %d managers respond%s".formatted(answering, voters.size(), risk),
                     "repair "
                             + Problems.some(silent.stream().map(Node::hostname).toList()));
             return Optional.of(Problem.of(

@@ -138,7 +138,7 @@ public final class Problems {
             return all;
         }
         String cause = "this list is full, and lacks %d more".formatted(all.size() - LISTED_MAX);
-        Condition rest = Condition.note(Kind.DAEMON, cause, "cure the first ones")
+        Condition rest = Condition.note(Kind.DAEMON, cause, "fix the first ones")
                 .withSince(all.getLast().since());
         Set<String> worst = all.stream()
                 .sorted(Comparator.comparing(Problem::severity))
@@ -162,7 +162,7 @@ public final class Problems {
             Service service = seen.view().serviceNamed(route.service()).orElseThrow();
             String name = route.name().isEmpty() ? "no route" : route.name();
             var object = new Problem.Subject("route", service.id().value(), name);
-            String cure = "\"Route errors\" in the manual has a cure for each reason"
+            String cure = "\"Route errors\" in the manual has a remedy for each reason"
                     + (route.name().isEmpty() || route.isUserSupplied()
                             ? ""
                             : "; for a certificate, `panal route renew %s` then skips the wait".formatted(name));

@@ -111,12 +111,12 @@ public record ProcessorUse(double capacity, double idleCores, Share host, Share 
     }
 
     private static Condition shortage(String cause, String cure) {
-        return Condition.warning(Kind.PROCESSES, "tasks wait for processor time: " + cause, cure)
+        return Condition.warning(Kind.PROCESSES, "tasks wait for CPU time: " + cause, cure)
                 .withSubject(Condition.STALL);
     }
 
     private Condition heldBack(Tenant tenant) {
-        String cause = "a task waits for processor time at its own limit of about %s cores"
+        String cause = "a task waits for CPU time at its own limit of about %s cores"
                 .formatted(cores(tenant.share().cores()));
         String cure = Cure.RAISE_SERVICE_CPU.text(
                 cores(Math.min(

@@ -40,7 +40,7 @@ final class ReleaseProblems {
                 .map(Judgement::cause)
                 .or(() -> Verdicts.failureOfUpdate(service, seen.view()))
                 .or(() -> service.spec().settings().find(Label.UPDATE_MAX_5XX).isPresent()
-                        ? Optional.of("no task has failed, so the new ones probably answered too many 5xx")
+                        ? Optional.of("no task has failed, so the new ones probably responded with too many 5xx")
                         : Optional.empty())
                 .map(": "::concat)
                 .orElse("");

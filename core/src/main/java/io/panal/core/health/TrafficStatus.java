@@ -82,7 +82,7 @@ public record TrafficStatus(
         RequestCounts counts = failure.counts();
         return counts.errors() >= counts.timeouts()
                 ? "%d of the last %d requests got a status of 5xx".formatted(counts.errors(), counts.requests())
-                : "%d of the last %d requests timed out without an answer"
+                : "%d of the last %d requests timed out without a response"
                         .formatted(counts.timeouts(), counts.requests());
     }
 

@@ -28,7 +28,7 @@ public sealed interface Next {
         CLOSE_LOG("close its log", 0),
         ERASE_LOG("erase its log", 0),
         /// Move a log of an earlier generation to where `--force-new-cluster` finds it.
-        KEEP_FORMER_LOG("move its former log", 0),
+        KEEP_FORMER_LOG("move its previous log", 0),
         /// Move an unusable log away.
         KEEP_DAMAGED_LOG("move its damaged log", 0),
         /// Have the leader prove a majority without this member, and then move its damaged log away.

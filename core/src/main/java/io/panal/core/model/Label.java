@@ -101,7 +101,7 @@ public interface Label {
     /// The label also holds for routes from Traefik's labels.
     Setting<Boolean> HTTPS_TUNNELS =
             label("https.tunnels", BOOLEAN, SERVICE).orElse("false").openedAs(Access.OWN_ROUTE);
-    /// An update [fails](routes.md#updates-that-answer-5xx), and follows its `failure_action`, if the new tasks'
+    /// An update [fails](routes.md#updates-that-respond-with-5xx), and follows its `failure_action`, if the new tasks'
     /// share of 5xx on the service's routes exceeds that of the old tasks by more than this: `10%`.
     Setting<Double> UPDATE_MAX_5XX =
             label("update.max-5xx", ValueType.SHARE, SERVICE).visible().openedAs(Access.OWN_LIFECYCLE);
@@ -172,7 +172,7 @@ public interface Label {
     /// `panal swarm update --copy-nodes` writes the swarm's.
     Setting<List<String>> VOLUME_COPY_NODES = label("volume.copy-nodes", VolumeSettings.NODE_CONSTRAINTS, VOLUME, SWARM)
             .openedAs(Access.VOLUME_LABEL);
-    /// With `auto`, the standby [takes over](standby.md#take-over) by itself when the volume's node is lost. The
+    /// With `auto`, the standby [takes over](standby.md#failover) by itself when the volume's node is lost. The
     /// services that mount the volume are then fenced.
     Setting<Takeover> VOLUME_TAKEOVER = label("volume.takeover", oneOf(Takeover.values()), VOLUME)
             .orElse("manual")

@@ -159,7 +159,7 @@ public record Node(
         return switch (membership().phase()) {
             case WORKER, VOTER -> problem;
             case LEAVING ->
-                "the demotion waits until a majority of the other managers answers, and no other manager is being added";
+                "the demotion waits until a majority of the other managers responds, and no other manager is being added";
             case JOINING -> {
                 if (status.state() != State.READY) {
                     yield "the promotion waits until the node connects";

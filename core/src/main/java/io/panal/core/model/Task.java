@@ -182,7 +182,7 @@ public record Task(
     /// @throws IllegalStateException if the desired state would go back
     public Task withDesiredState(TaskState desired) {
         if (desired.compareTo(desiredState) < 0) {
-            throw new IllegalStateException("task %s is wanted %s, not %s".formatted(id, desiredState, desired));
+            throw new IllegalStateException("task %s is desired %s, not %s".formatted(id, desiredState, desired));
         }
         return new Task(id, meta, origin, nodeId, desired, pace, status, networksAttachments);
     }

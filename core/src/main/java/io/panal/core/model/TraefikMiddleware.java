@@ -375,8 +375,8 @@ public record TraefikMiddleware(Map<String, String> options) {
         return switch (type) {
             case "retry" -> Optional.of("Panal tries another task only if it gets no connection");
             case "circuitbreaker" -> Optional.of("a service that fails still gets its requests");
-            case "buffering" -> Optional.of("requests and answers are streamed");
-            case "contenttype" -> Optional.of("answers keep the type that the application gives them");
+            case "buffering" -> Optional.of("requests and responses are streamed");
+            case "contenttype" -> Optional.of("responses keep the type that the application gives them");
             case "errors" -> Optional.of("clients see the application's own error pages");
             default -> Optional.empty();
         };

@@ -86,7 +86,7 @@ public record VolumeUse(
                 .filter(was -> !was.getKey().isEmpty()
                         && !next.getOrDefault(was.getKey(), was.getValue()).equals(was.getValue()))
                 .map(was ->
-                        "keeps the former driver_opts of volume %s on each node that has it: give the volume another name"
+                        "keeps the previous driver_opts of volume %s on each node that has it: give the volume another name"
                                 .formatted(was.getKey()))
                 .toList();
     }

@@ -44,7 +44,7 @@ public sealed interface CertificateSource {
         }
         return settings.areTermsAccepted()
                 ? new Acme(settings.directory())
-                : new None("accept the authority's terms first: panal route settings --accept-terms");
+                : new None("accept the CA's terms first: panal route settings --accept-terms");
     }
 
     static CertificateSource ofSecret(String name, View view) {

@@ -348,7 +348,7 @@ class AgentTest {
         assertThat(on(new AgentEvent.Prepared(TASK, "c1", List.of()))).containsExactly("start c1");
 
         assertThat(on(ordered(TaskState.SHUTDOWN))).contains("abandon c1");
-        assertThat(on(new AgentEvent.Failed(TASK, "the task is no longer wanted")))
+        assertThat(on(new AgentEvent.Failed(TASK, "the task is no longer desired")))
                 .doesNotContain("start c1");
     }
 

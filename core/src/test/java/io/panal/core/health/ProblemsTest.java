@@ -67,8 +67,8 @@ class ProblemsTest {
             1 | 1 | 60 | ''
             2 | 2 | 60 | NOTE with two managers.*
             3 | 2 | 10 | ''
-            3 | 2 | 20 | WARNING only 2 of 3 managers answer: if one more fails.*
-            5 | 4 | 20 | WARNING only 4 of 5 managers answer > repair m5
+            3 | 2 | 20 | WARNING only 2 of 3 managers respond: if one more fails.*
+            5 | 4 | 20 | WARNING only 4 of 5 managers respond > repair m5
             """)
     void aMissingVoteCountsWhenARestartIsOver(int managers, int answering, int seconds, String expected) {
         IntStream.rangeClosed(1, managers)

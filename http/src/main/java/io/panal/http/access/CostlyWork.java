@@ -33,7 +33,7 @@ public final class CostlyWork {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while other requests were answered");
+            throw new InterruptedIOException("interrupted while other requests were served");
         }
         try {
             return isLimited ? run(false, work) : SingleUseThread.run(work::get);

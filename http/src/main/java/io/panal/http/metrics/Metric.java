@@ -10,7 +10,7 @@ public enum Metric {
     ENGINE_DAEMON_CONTAINER_ACTIONS_SECONDS(
             Type.HISTOGRAM, "action", "How long it took to create, start, commit, compare and remove containers"),
     ENGINE_DAEMON_CONTAINER_STATES_CONTAINERS(Type.GAUGE, "state", "Number of running, paused and stopped containers"),
-    ENGINE_DAEMON_ENGINE_CPUS_CPUS(Type.GAUGE, "", "Processors of the host"),
+    ENGINE_DAEMON_ENGINE_CPUS_CPUS(Type.GAUGE, "", "CPUs of the host"),
     ENGINE_DAEMON_ENGINE_INFO(
             Type.GAUGE,
             "version commit architecture graphdriver kernel os os_version os_type daemon_id",
@@ -60,17 +60,17 @@ public enum Metric {
     PANAL_ROUTE_READY_TASKS(Type.GAUGE, "route service", "On managers: number of tasks that get a route's requests"),
     PANAL_ROUTE_REQUESTS_TOTAL(Type.COUNTER, "route service", "On the leader: a route's requests through all nodes"),
     PANAL_ROUTE_TIMEOUTS_TOTAL(
-            Type.COUNTER, "route service", "On the leader: a route's requests whose clients gave up without an answer"),
+            Type.COUNTER, "route service", "On the leader: a route's requests whose clients gave up without a response"),
     PANAL_ROUTE_WAIT_SECONDS_TOTAL(
             Type.COUNTER,
             "route service",
-            "On the leader: how long a route's requests have waited for their answers to begin"),
+            "On the leader: how long a route's requests have waited for their responses to begin"),
     PANAL_SWARM_HAS_LEADER(
             Type.GAUGE, "", "On managers: 0 if this manager knows no leader, so that nothing can change"),
     PANAL_SWARM_MANAGERS(
             Type.GAUGE,
             "state",
-            "On managers: number of managers that answer the leader with a vote, and of the others"),
+            "On managers: number of managers that respond to the leader with a vote, and of the others"),
     PANAL_SWARM_ROOT_CERTIFICATE_END_SECONDS(
             Type.GAUGE,
             "",
@@ -82,7 +82,7 @@ public enum Metric {
     PANAL_VOLUME_SIZE_BYTES(
             Type.GAUGE, "volume node", "On managers: size of a pinned volume when its node last measured it"),
     PANAL_VOLUME_USABLE(Type.GAUGE, "volume node", "On managers: 1 if a pinned volume's node is up and has its data"),
-    PROCESS_CPU_SECONDS_TOTAL(Type.COUNTER, "", "Processor time of the daemon"),
+    PROCESS_CPU_SECONDS_TOTAL(Type.COUNTER, "", "CPU time of the daemon"),
     PROCESS_OPEN_FDS(Type.GAUGE, "", "Number of files that the daemon has open"),
     PROCESS_RESIDENT_MEMORY_BYTES(Type.GAUGE, "", "Resident memory of the daemon"),
     PROCESS_START_TIME_SECONDS(Type.GAUGE, "", "Start of the daemon in Unix seconds"),

@@ -137,7 +137,7 @@ public final class RegistryException extends IOException {
         return told.orElseGet(() -> switch (status) {
             case 401 -> of(status, "UNAUTHORIZED", "authentication required");
             case 403 -> of(status, "DENIED", "requested access to the resource is denied");
-            case 404 -> of(status, "NOT_FOUND", "the registry answered 404 Not Found");
+            case 404 -> of(status, "NOT_FOUND", "the registry responded with 404 Not Found");
             case 429 -> of(status, "TOOMANYREQUESTS", "too many requests");
             default ->
                 new RegistryException(

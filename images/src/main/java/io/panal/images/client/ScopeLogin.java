@@ -156,7 +156,7 @@ final class ScopeLogin {
                 return either;
             }
         } catch (JacksonException notJson) {
-            throw RegistryException.refused("the token server's answer is not JSON: " + notJson.getOriginalMessage());
+            throw RegistryException.refused("the token server's response is not JSON: " + notJson.getOriginalMessage());
         }
         throw RegistryException.refused("authorization server did not include a token in the response");
     }

@@ -82,7 +82,7 @@ public final class DebianImages {
                 || version.matches(Pattern.quote(requested) + "([^0-9].*)?")) {
             return Optional.of(image);
         }
-        throw new IOException("no public registry answers, and for %s only version %s is available here, not %s"
+        throw new IOException("no public registry responds, and for %s only version %s is available here, not %s"
                 .formatted(recipe.get().name(), version, tag));
     }
 

@@ -68,7 +68,7 @@ public final class PublicImages implements Upstream {
                     throw silent;
                 }
                 silentUntil = clock.instant().plus(CACHE_VALIDITY);
-                LOG.log(Level.INFO, () -> "public registry does not answer reason=" + silent.getMessage());
+                LOG.log(Level.INFO, () -> "public registry does not respond reason=" + silent.getMessage());
             }
         }
         if (!isHere) {

@@ -56,13 +56,13 @@ final class ServerTrust extends X509ExtendedTrustManager {
         Instant last = root.getNotAfter().toInstant();
         if (now.isBefore(first) || now.isAfter(last)) {
             return Optional.of(
-                    "its authority \"%s\" is valid only from %s to %s; check this node's clock, or replace it"
+                    "its CA \"%s\" is valid only from %s to %s; check this node's clock, or replace it"
                             .formatted(root.getSubjectX500Principal(), first, last));
         }
         return maySign(root, server)
                 ? Optional.empty()
                 : Optional.of(
-                        "its authority \"%s\" may not sign for its names".formatted(root.getSubjectX500Principal()));
+                        "its CA \"%s\" may not sign for its names".formatted(root.getSubjectX500Principal()));
     }
 
     private static boolean maySign(X509Certificate root, X509Certificate server) {
@@ -107,7 +107,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
     }
 
     private static CertificateException unused() {
-        return new CertificateException("only the JDK's HTTP client may use these authorities");
+        return new CertificateException("only the JDK's HTTP client may use these CAs");
     }
 
     @Override

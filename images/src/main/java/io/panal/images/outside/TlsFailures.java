@@ -22,7 +22,7 @@ public final class TlsFailures {
 
     /// Where a certificate belongs that counts for all servers.
     public static final String SYSTEM =
-            "among this host's authorities (Debian: /usr/local/share/ca-certificates/NAME.crt, then update-ca-certificates)";
+            "among this host's CAs (Debian: /usr/local/share/ca-certificates/NAME.crt, then update-ca-certificates)";
 
     /// The JDK reports the server's alert only in words.
     private static final Pattern REFUSED_CLIENT =
@@ -51,7 +51,7 @@ public final class TlsFailures {
         }
         if (isUnknownAuthority(failure)) {
             return Optional.of(UNVERIFIED
-                    + "certificate signed by unknown authority; on this node, put the PEM certificate of the authority of %s %s%s"
+                    + "certificate signed by unknown authority; on this node, put the PEM certificate of the CA of %s %s%s"
                             .formatted(
                                     host,
                                     directory

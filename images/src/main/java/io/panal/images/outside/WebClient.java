@@ -159,7 +159,7 @@ public final class WebClient implements AutoCloseable {
         }
         if (said.startsWith(TUNNEL_REFUSED)) {
             return new IOException(
-                    "the proxy %s answered with status %s; if this host needs no proxy, add it to NO_PROXY"
+                    "the proxy %s responded with status %s; if this host needs no proxy, add it to NO_PROXY"
                             .formatted(proxy, said.substring(TUNNEL_REFUSED.length())),
                     failure);
         }

@@ -42,10 +42,10 @@ public final class Webhooks {
                     request, WebClient.Trust.SYSTEM, HttpResponse.BodyHandlers.ofInputStream(), () -> false);
             response.body().close();
             int status = response.statusCode();
-            var failure = new Failure("%s answers with status %d".formatted(host, status), !BUSY.contains(status));
+            var failure = new Failure("%s responds with status %d".formatted(host, status), !BUSY.contains(status));
             return status / 100 == 2 ? Optional.empty() : Optional.of(failure);
         } catch (HttpTimeoutException _) {
-            return unreached("%s does not answer within %d s".formatted(host, TIMEOUT.toSeconds()));
+            return unreached("%s does not respond within %d s".formatted(host, TIMEOUT.toSeconds()));
         } catch (SettingsException refused) {
             return unreached(String.valueOf(refused.getMessage()));
         } catch (ConnectException _) {

@@ -171,7 +171,7 @@ public final class Puller {
 
     private PulledImage take(Order order, Substitutes.Substitute found, Consumer<PullProgress> progress)
             throws IOException {
-        progress.accept(PullProgress.line("No registry answers: this is " + found.origin()));
+        progress.accept(PullProgress.line("No registry responds: this is " + found.origin()));
         Descriptor self = found.manifest();
         try (InputStream bytes = found.content().open(self.digest(), 0)) {
             if (!(Manifest.parse(bytes.readNBytes(Manifest.LARGEST_BYTES), self.mediaType())

@@ -204,7 +204,7 @@ class DebianImagesTest {
     void anotherVersionThanTheOneThereIsIsRefused() {
         assertThatThrownBy(() -> DebianImages.find("library/nginx", "0.9", cache, _ -> {}))
                 .hasMessageMatching(
-                        "no public registry answers, and for nginx only version 1\\.[0-9.]+ is available here, not 0\\.9");
+                        "no public registry responds, and for nginx only version 1\\.[0-9.]+ is available here, not 0\\.9");
     }
 
     /// The large images are made once for all tests and the lab, and again when their recipe changes.

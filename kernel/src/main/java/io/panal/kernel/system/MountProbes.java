@@ -66,7 +66,7 @@ public final class MountProbes {
                 }));
         if (!Interrupts.callOrFail(
                 () -> call.await(TIMEOUT.minus(call.age())), "interrupted while waiting for " + path)) {
-            throw new IOException("the file system of %s does not answer: check its server".formatted(path));
+            throw new IOException("the file system of %s does not respond: check its server".formatted(path));
         }
         call.rethrowFailure();
     }

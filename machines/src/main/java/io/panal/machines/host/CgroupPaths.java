@@ -28,7 +28,7 @@ public final class CgroupPaths {
     /// @throws MachineFailure if the host has no control groups, or not those needed for these limits
     static void require(MachineLimits limits) throws IOException {
         if (!Files.exists(MOUNT.resolve("cgroup.controllers")) && !Files.isDirectory(MOUNT.resolve("freezer"))) {
-            throw new MachineFailure("machines need control groups, but there are none at /sys/fs/cgroup.  "
+            throw new MachineFailure("machines need cgroups, but there are none at /sys/fs/cgroup.  "
                     + "Mount them (Debian: apt-get install cgroupfs-mount) or run on a host with cgroup version 2");
         }
         if (limits.memoryBytes() > 0 && !hasController("memory")) {
@@ -40,7 +40,7 @@ public final class CgroupPaths {
     }
 
     private static MachineFailure lacking(String controller, String flag) {
-        return new MachineFailure(("this host cannot limit --%s: its control groups lack the %s controller. Enable it"
+        return new MachineFailure(("this host cannot limit --%s: its cgroups lack the %s controller. Enable it"
                         + " (kernel command line: cgroup_enable=%s) or leave --%s out")
                 .formatted(flag, controller, controller, flag));
     }
@@ -152,7 +152,7 @@ public final class CgroupPaths {
             var directory = hierarchy.resolve(group.substring(1));
             while (!isRemoved(directory)) {
                 if (System.nanoTime() > deadline) {
-                    throw new MachineFailure("control group %s is still in use".formatted(directory));
+                    throw new MachineFailure("cgroup %s is still in use".formatted(directory));
                 }
                 Pause.briefly();
             }

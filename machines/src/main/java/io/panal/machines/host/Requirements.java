@@ -110,7 +110,7 @@ public final class Requirements {
     public static void requireRoot() throws IOException {
         if (!Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))) {
             throw new MachineFailure(
-                    "machines need root, for namespaces, mounts and control groups. Run the command again with sudo");
+                    "machines need root, for namespaces, mounts and cgroups. Run the command again with sudo");
         }
     }
 }

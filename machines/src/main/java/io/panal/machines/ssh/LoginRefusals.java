@@ -20,7 +20,7 @@ record LoginRefusals(Ssh ssh) {
                 || said.contains("timed out")
                 || said.contains("No route to host")
                 || said.contains("unreachable")) {
-            return "no SSH server answers at %s, port %d: %s. Is the host on, is sshd running, is the port open?"
+            return "no SSH server responds at %s, port %d: %s. Is the host on, is sshd running, is the port open?"
                     .formatted(ssh.address(), port(), last(said));
         }
         return "ssh cannot log in to %s: %s"

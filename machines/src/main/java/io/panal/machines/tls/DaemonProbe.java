@@ -50,11 +50,11 @@ public final class DaemonProbe {
     private static String body(String response) throws IOException {
         var end = response.indexOf("\r\n\r\n");
         if (end < 0 || !response.startsWith("HTTP/1.")) {
-            throw new IOException("the engine's answer is not HTTP");
+            throw new IOException("the engine's response is not HTTP");
         }
         var status = response.substring(0, response.indexOf('\r'));
         if (!status.contains(" 200")) {
-            throw new IOException("the engine answered " + status);
+            throw new IOException("the engine responded " + status);
         }
         return response.substring(end + 4);
     }

@@ -66,7 +66,7 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
                     "the disk cannot be created: " + made.errors().strip());
         }
         if (!isHelped()) {
-            steps.accept("This host has no KVM: the machine's processor is emulated, so it takes minutes to start.");
+            steps.accept("This host has no KVM: the machine's CPU is emulated, so it takes minutes to start.");
         }
     }
 

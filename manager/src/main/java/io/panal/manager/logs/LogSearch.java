@@ -176,7 +176,7 @@ public record LogSearch(LogHolders holders, Link link) {
         }
         if (reading.state() != Future.State.SUCCESS && holder.isExpected() && !lines.follow()) {
             String reason = reading.isCancelled()
-                    ? "no answer"
+                    ? "no response"
                     : Printable.line(reading.exceptionNow().toString(), 200);
             LOG.log(
                     System.Logger.Level.INFO,

@@ -112,7 +112,7 @@ final class HostLiveness implements AutoCloseable {
         listener.accept(answered(peers(sockets), echoes));
         longest.values().removeIf(ago -> ago.compareTo(SILENCE_LIMIT) < 0);
         longest.forEach((node, ago) ->
-                LOG.log(Level.INFO, () -> "host does not answer node=%s for=%d ms".formatted(node, ago.toMillis())));
+                LOG.log(Level.INFO, () -> "host does not respond node=%s for=%d ms".formatted(node, ago.toMillis())));
     }
 
     private static Duration later(Duration one, Duration other) {

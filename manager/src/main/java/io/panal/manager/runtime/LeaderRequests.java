@@ -93,7 +93,7 @@ final class LeaderRequests {
             return response.orElseGet(
                     () -> new LeaderRequest.NotLed(manager.leader().isPresent()));
         } catch (IOException failed) {
-            LOG.log(INFO, () -> "the leader did not answer a request reason=" + failed.getMessage());
+            LOG.log(INFO, () -> "the leader did not respond to a request reason=" + failed.getMessage());
             return new LeaderRequest.Lost();
         }
     }

@@ -57,7 +57,7 @@ public final class StreamRelays {
             }
             Optional<ByteStream> stream =
                     Optional.ofNullable(awaited.arrived().poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-            ByteStream arrived = stream.orElseThrow(() -> new IOException("node %s does not answer".formatted(node)));
+            ByteStream arrived = stream.orElseThrow(() -> new IOException("node %s does not respond".formatted(node)));
             isTaken = true;
             return new RelayedStream(arrived, awaited.done());
         } finally {

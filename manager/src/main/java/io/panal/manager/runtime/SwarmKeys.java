@@ -176,7 +176,7 @@ public final class SwarmKeys implements KeyMaker {
         try {
             return Pem.certificates(text);
         } catch (IOException unreadable) {
-            throw new IllegalStateException("cannot read a certificate of the swarm's authority", unreadable);
+            throw new IllegalStateException("cannot read a certificate of the swarm's CA", unreadable);
         }
     }
 
@@ -184,7 +184,7 @@ public final class SwarmKeys implements KeyMaker {
         try {
             return Authority.read(certificate, key);
         } catch (IOException unreadable) {
-            throw new IllegalStateException("cannot read the swarm's certificate authority", unreadable);
+            throw new IllegalStateException("cannot read the swarm's CA", unreadable);
         }
     }
 }

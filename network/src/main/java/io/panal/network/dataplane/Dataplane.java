@@ -295,7 +295,7 @@ public final class Dataplane implements Closeable {
         findings.differences()
                 .forEach(each -> LOG.log(
                         Level.WARNING,
-                        () -> "network repaired where=\"%s\" what=\"%s\" found=\"%s\" wanted=\"%s\""
+                        () -> "network repaired where=\"%s\" what=\"%s\" found=\"%s\" desired=\"%s\""
                                 .formatted(each.where(), each.what(), each.found(), each.wanted())));
     }
 

@@ -284,7 +284,7 @@ final class HostFirewall {
                 others.dropForwarded(family, findings);
             }
         } catch (IOException failed) {
-            failure = Optional.of("the host forwards the packets of strangers: " + failed.getMessage());
+            failure = Optional.of("the host forwards the packets of untrusted clients: " + failed.getMessage());
         }
         return true;
     }

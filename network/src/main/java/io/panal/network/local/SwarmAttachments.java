@@ -271,7 +271,7 @@ public final class SwarmAttachments {
     private static InvalidNetworkException timeout(String network) {
         return new InvalidNetworkException(
                 InvalidNetworkException.Reason.FAILED,
-                "Could not attach to network %s: no manager of the swarm answered within %d s; try again"
+                "Could not attach to network %s: no manager of the swarm responded within %d s; try again"
                         .formatted(network, TIMEOUT.toSeconds()));
     }
 

@@ -295,7 +295,7 @@ public final class Resolver implements Closeable {
             try {
                 client.sockets().udp().send(response, from);
             } catch (IOException gone) {
-                LOG.log(Level.DEBUG, () -> "resolver could not send an answer reason=" + gone);
+                LOG.log(Level.DEBUG, () -> "resolver could not send a response reason=" + gone);
             }
         });
     }

@@ -72,7 +72,7 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
                 avoidedUntil.put(server, System.nanoTime() + AVOIDANCE_PERIOD.toNanos());
                 Resolver.LOG.log(
                         System.Logger.Level.DEBUG,
-                        () -> "name server did not answer server=%s reason=%s".formatted(server.address(), unusable));
+                        () -> "name server did not respond server=%s reason=%s".formatted(server.address(), unusable));
             }
         }
         return refused;
@@ -115,7 +115,7 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
                             .array());
             byte[] length = channel.socket().getInputStream().readNBytes(2);
             if (length.length < 2) {
-                throw new IOException("the server closed the connection without an answer");
+                throw new IOException("the server closed the connection without a response");
             }
             int bytes = Short.toUnsignedInt(ByteBuffer.wrap(length).getShort());
             return query.checked(

@@ -107,7 +107,7 @@ public final class UpstreamWatch {
         }
         return "%s from the DNS server %s"
                 .formatted(
-                        response.isEmpty() ? "no answer comes" : "only failures come",
+                        response.isEmpty() ? "no response comes" : "only failures come",
                         servers.stream().map(UpstreamServers.Server::address).collect(Collectors.joining(" or ")));
     }
 

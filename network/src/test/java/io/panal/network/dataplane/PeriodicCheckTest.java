@@ -201,7 +201,7 @@ class PeriodicCheckTest {
             4097   | ip neigh flush dev vx0 nud permanent                        | neighbour
             4097   | ip neigh replace 10.0.1.102 lladdr 02:42:0a:00:00:77 dev vx0 nud permanent | neighbour
             4097   | ip link set t-client nomaster                               | interface t-client
-            4097   | ip link set t-client mtu 1300                               | found="mtu 1300" wanted="mtu 1450"
+            4097   | ip link set t-client mtu 1300                               | found="mtu 1300" desired="mtu 1450"
             client | nft flush ruleset                                           | nftables table inet panal_services
             client | nft flush map inet panal_services backend4                  | nftables table inet panal_services
             web1   | nft flush ruleset                                           | nftables table netdev panal_mesh
@@ -276,12 +276,12 @@ class PeriodicCheckTest {
     void theMtuOfTasksFollowsThatOfTheNodesInterface() {
         reports.clear();
         in("node", "ip link set eth0 mtu 1400");
-        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1450\" wanted=\"mtu 1350\"", ALL, this::responses);
+        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1450\" desired=\"mtu 1350\"", ALL, this::responses);
         assertThat(Hosts.run("nsenter", "--net=" + client().path(), "ip", "-o", "link", "show", "eth0"))
                 .contains("mtu 1350");
         reports.clear();
         in("node", "ip link set eth0 mtu 1500");
-        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1350\" wanted=\"mtu 1450\"", ALL, this::responses);
+        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1350\" desired=\"mtu 1450\"", ALL, this::responses);
     }
 
     /// Firewalls between the nodes then track only few connections.

@@ -17,7 +17,7 @@ public final class Keys {
     private static final String HONOURED = """
             bip | TEXT | Address of the default network's bridge, with its subnet: 10.1.0.1/16
             cdi-spec-dirs/cdi-spec-dir | LIST | Directories where vendors describe devices for docker run --device and --gpus (default "/etc/cdi", "/var/run/cdi")
-            cgroup-parent | TEXT | Control group below which each container has its own (default "/panal")
+            cgroup-parent | TEXT | Cgroup below which each container has its own (default "/panal")
             data-root | TEXT | Root directory of persistent state (default "/var/lib/panal")
             debug* | SWITCH | Log what only developers need, as log-level debug does
             default-address-pools/default-address-pool | POOLS | Subnets that networks of this host are given when nobody names one
@@ -32,7 +32,7 @@ public final class Keys {
             fixed-cidr | TEXT | Part of the default network's subnet that containers have addresses of
             fixed-cidr-v6 | TEXT | IPv6 subnet of the default network
             group | TEXT | Group that may use the unix socket (default "docker", where there is one)
-            hosts/host | LIST | Sockets that the API is answered on: unix://PATH, tcp://ADDRESS:PORT, fd:// (default "unix:///run/panal/docker.sock")
+            hosts/host | LIST | Sockets that the API is served on: unix://PATH, tcp://ADDRESS:PORT, fd:// (default "unix:///run/panal/docker.sock")
             http-proxy | TEXT | Proxy for registries, downloads and backups without TLS
             https-proxy | TEXT | Proxy for registries, downloads and backups with TLS
             icc | SWITCH | Containers on the default network reach each other (default true)
@@ -42,7 +42,7 @@ public final class Keys {
             init | SWITCH | Containers run below a small first process that ends orphans
             insecure-registries*/insecure-registry | LIST | Registries that need no valid certificate: HOST[:PORT], or a range of addresses
             ip | TEXT | Address that ports are published on when a container on the default network names none
-            ip-forward-no-drop | SWITCH | The host may forward strangers' packets after the daemon has switched forwarding on
+            ip-forward-no-drop | SWITCH | The host may forward untrusted packets after the daemon has switched forwarding on
             ip-masq | SWITCH | Containers on the default network reach other hosts by this host's address (default true)
             ipv6 | SWITCH | The default network has IPv6 too
             labels*/label | LIST | Labels of this engine, name=value, for docker info and for constraints
@@ -50,8 +50,8 @@ public final class Keys {
             log-format | TEXT | The daemon's own log: text or json (default "text")
             log-level* | TEXT | The daemon's own log: debug, info, warn, error or fatal (default "info")
             log-opts/log-opt | MAP | Options of that log driver
-            made-images | SWITCH | Panal's own: make nginx, postgres and a few more from Debian's packages when no registry answers (default true)
-            metrics-addr | TEXT | ADDRESS:PORT that answers /metrics for Prometheus and /healthz, without TLS
+            made-images | SWITCH | Panal's own: make nginx, postgres and a few more from Debian's packages when no registry responds (default true)
+            metrics-addr | TEXT | ADDRESS:PORT that serves /metrics for Prometheus and /healthz, without TLS
             mtu | NUMBER | Largest packet on the default network, in bytes (default 1500)
             no-new-privileges | SWITCH | No set-user-id program raises its rights in containers that say nothing of it
             node-generic-resources*/node-generic-resource | LIST | What this node has for services that ask for it: gpu=2, or gpu=UUID for each
@@ -77,7 +77,7 @@ public final class Keys {
             containerd-namespace | TEXT | the daemon runs a containerd of its own
             containerd-plugins-namespace | TEXT | the daemon runs a containerd of its own
             deprecated-key-path | TEXT | Docker has removed this option
-            exec-opts/exec-opt | LIST | the daemon makes control groups itself; their limits are the same
+            exec-opts/exec-opt | LIST | the daemon makes cgroups itself; their limits are the same
             experimental | SWITCH | it switches nothing on
             features/feature | SWITCHES | it switches nothing on
             init-path | TEXT | the first process of docker run --init is tini
@@ -98,8 +98,8 @@ public final class Keys {
             authorization-plugins/authorization-plugin | LIST | | there are no plugins, and requests would go unchecked; use TLS with tlsverify
             bip6 | TEXT | "" | name the subnet: fixed-cidr-v6
             bridge | TEXT | "" "panal0" | make a network: docker network create -o com.docker.network.bridge.name=NAME
-            cpu-rt-period | NUMBER | 0 | say how much of the processors a container has: docker run --cpus
-            cpu-rt-runtime | NUMBER | 0 | say how much of the processors a container has: docker run --cpus
+            cpu-rt-period | NUMBER | 0 | say how much of the CPUs a container has: docker run --cpus
+            cpu-rt-runtime | NUMBER | 0 | say how much of the CPUs a container has: docker run --cpus
             cri-containerd | SWITCH | false | the daemon's containerd is its own; run another one for Kubernetes
             default-cgroupns-mode | TEXT | "" | say it for a container: docker run --cgroupns
             default-gateway | TEXT | "" | the default network's gateway is its bridge: bip

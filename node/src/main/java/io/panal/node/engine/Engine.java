@@ -254,7 +254,7 @@ public final class Engine implements Handler, AutoCloseable {
     public Handler tasksHandler() {
         return through(gate::admitRelayed, (route, call, endpoint) -> {
             if (!remote.isAboutTask(call) && !Operation.of(route).equals(Optional.of(Operation.AUDIT_OF_NODE))) {
-                throw new HttpRefusal(403, "a node answers managers only about containers of tasks");
+                throw new HttpRefusal(403, "a node responds to managers only about containers of tasks");
             }
             remote.requireOpenToCaller(call);
             endpoint.respond(call);

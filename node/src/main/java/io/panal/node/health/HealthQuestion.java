@@ -66,7 +66,7 @@ sealed interface HealthQuestion {
         try {
             return response.map(bytes -> Codec.BINARY.read(bytes, Reply.class));
         } catch (Codec.Malformed starting) {
-            throw new IOException("the leader is not ready to answer: try again", starting);
+            throw new IOException("the leader is not ready to respond: try again", starting);
         }
     }
 

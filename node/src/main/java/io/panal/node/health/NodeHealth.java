@@ -136,7 +136,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                         Kind.LEADER,
                         "a turn of the leader takes more than %d s, and no task is started or replaced until it ends or another manager leads"
                                 .formatted(seconds),
-                        "undo the last large change, or give the managers more processors and memory; that manager's log says where it works. `systemctl restart panal` there ends the turn");
+                        "undo the last large change, or give the managers more CPUs and memory; that manager's log says where it works. `systemctl restart panal` there ends the turn");
             case ManagerRuntime.COMMITS ->
                 Condition.critical(
                         Kind.LEADER,
@@ -223,7 +223,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                     .flatMap(role.view().nodes()::find)
                     .map(leader -> Condition.critical(
                             Kind.LEADER,
-                            "the leader %s does not answer, so nothing is known of the swarm"
+                            "the leader %s does not respond, so nothing is known of the swarm"
                                     .formatted(leader.hostname()),
                             "run `panal doctor` there"))
                     .orElseGet(() -> lostLeader(role)));

@@ -119,10 +119,10 @@ public final class UnsupportedCombinations {
         }
         boolean isUnified = HostFacts.isCgroupUnified();
         if (isUnified && host.memorySwappiness().orElse(-1L) >= 0) {
-            warnings.add("control groups of version 2 have no --memory-swappiness: it is ignored.");
+            warnings.add("cgroup v2 has no --memory-swappiness: it is ignored.");
         }
         if (isUnified && host.oomKillDisable().orElse(false)) {
-            warnings.add("control groups of version 2 have no --oom-kill-disable: it is ignored.");
+            warnings.add("cgroup v2 has no --oom-kill-disable: it is ignored.");
         } else if (host.oomKillDisable().orElse(false) && host.resources().memory() == 0) {
             warnings.add(
                     "OOM killer is disabled for the container, but no memory limit is set, this can result in the system running out of resources.");

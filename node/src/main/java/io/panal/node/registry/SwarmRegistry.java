@@ -132,7 +132,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         if (isAt(host) && clientPort.isEmpty()) {
             throw RegistryException.refused(
                     target.keeper().isEmpty()
-                            ? "the swarm's registry opens on this node once a leader answers: `docker info` shows the node's state"
+                            ? "the swarm's registry opens on this node once a leader responds: `docker info` shows the node's state"
                             : "the swarm's registry is not open on this node: `panal registry status` says why");
         }
     }

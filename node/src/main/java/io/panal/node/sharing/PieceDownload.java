@@ -72,7 +72,7 @@ final class PieceDownload extends BlockInput {
             socket = connection.socket();
             NodeName peer = SharingProtocol.peer(connection);
             if (!peer.nodeId().equals(lender.node().value())) {
-                throw new IOException("node %s answers in place of %s".formatted(peer.nodeId(), lender.node()));
+                throw new IOException("node %s responds in place of %s".formatted(peer.nodeId(), lender.node()));
             }
             question.write(new DataOutputStream(socket.getOutputStream()));
             return socket;

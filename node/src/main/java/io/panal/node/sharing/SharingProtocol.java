@@ -84,7 +84,7 @@ final class SharingProtocol {
         int response = in.read();
         if (response < 0) {
             throw new EOFException(
-                    "the other node gave no answer: it is restarting, or refuses this node's certificate");
+                    "the other node gave no response: it is restarting, or refuses this node's certificate");
         }
         if (response != GIVEN) {
             // The reason goes to the log, and the other node may be compromised.

@@ -139,7 +139,7 @@ final class ActiveMembership implements AutoCloseable {
                 Consensus.moveAway(files.log(), files.damagedLog());
                 LOG.log(
                         WARNING,
-                        "fetching the swarm's state from the other managers; the former copy is kept in "
+                        "fetching the swarm's state from the other managers; the previous copy is kept in "
                                 + files.damagedLog());
             }
             case GET_MANAGER_CERTIFICATE -> keys.request(leader(), NodeRole.MANAGER);
@@ -257,7 +257,7 @@ final class ActiveMembership implements AutoCloseable {
                         heard.orders().map(Membership.Orders::generation).orElse(0L)));
         LOG.log(
                 WARNING,
-                "another manager restarted the swarm with --force-new-cluster; this node is a worker now. Its former log is kept in "
+                "another manager restarted the swarm with --force-new-cluster; this node is a worker now. Its previous log is kept in "
                         + files.previousLog()
                         + "; to restore the swarm from that log, run docker swarm init --force-new-cluster");
     }

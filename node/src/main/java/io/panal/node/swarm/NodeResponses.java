@@ -10,14 +10,14 @@ final class NodeResponses {
 
     /// @param type a record whose constructor refuses missing values
     static <T> T receive(ByteStream stream, Class<T> type) throws IOException, InterruptedException {
-        return read(stream.receive().orElseThrow(() -> new IOException("the node gave no answer: try again")), type);
+        return read(stream.receive().orElseThrow(() -> new IOException("the node gave no response: try again")), type);
     }
 
     static <T> T read(byte[] content, Class<T> type) throws IOException {
         try {
             return Codec.BINARY.readLimited(content, type);
         } catch (Codec.Malformed malformed) {
-            throw new IOException("the node's answer is malformed: check its version and its log", malformed);
+            throw new IOException("the node's response is malformed: check its version and its log", malformed);
         }
     }
 }

@@ -74,7 +74,7 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
             Duration timeout =
                     node.manager().flatMap(ManagerRole::leader).isPresent() ? DEMOTION_TIMEOUT : FAREWELL_TIMEOUT;
             if (!node.agent().announce(new Upward.Farewell(), timeout)) {
-                LOG.log(WARNING, "left without an answer from the leader; the swarm will mark this node down");
+                LOG.log(WARNING, "left without a response from the leader; the swarm will mark this node down");
             }
         }
         SwarmFiles files = membership.files();

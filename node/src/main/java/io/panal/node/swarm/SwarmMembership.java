@@ -323,7 +323,7 @@ final class SwarmMembership implements AutoCloseable {
             intend(new StoredIntent(Intent.NONE));
         } catch (IOException failed) {
             intent = new StoredIntent(Intent.NONE);
-            LOG.log(WARNING, "could not remove everything of the former swarm; trying again at the next start", failed);
+            LOG.log(WARNING, "could not remove everything of the previous swarm; trying again at the next start", failed);
         }
     }
 

@@ -25,7 +25,7 @@ public final class SwarmNetworks implements NodeNetworks {
     ///   a reason
     record Response(NetworkHealth health, String error) {
         Response {
-            Objects.requireNonNull(health, "an answer needs a result");
+            Objects.requireNonNull(health, "a response needs a result");
             error = Printable.line(error);
         }
     }

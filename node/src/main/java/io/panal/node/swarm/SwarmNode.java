@@ -137,7 +137,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     private void awaitRestored() {
         try {
             if (!restored.await(RESTORE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-                LOG.log(WARNING, "answered a request before the swarm was restored");
+                LOG.log(WARNING, "responded to a request before the swarm was restored");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

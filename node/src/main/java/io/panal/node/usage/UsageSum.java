@@ -30,7 +30,7 @@ final class UsageSum {
     /// @param known ids of services; a node cannot add others
     UsageSum(List<Node> asked, Set<String> known) {
         this.known = known;
-        asked.forEach(node -> silent.put(node, "it did not answer in time"));
+        asked.forEach(node -> silent.put(node, "it did not respond in time"));
     }
 
     synchronized void add(Node node, UsageReport report) {

@@ -70,7 +70,7 @@ final class TaskHooks {
 
     private void refuseAbandoned(String id) throws ContainersException {
         if (abandoned.contains(id)) {
-            throw ContainersException.failed("the task is no longer wanted");
+            throw ContainersException.failed("the task is no longer desired");
         }
     }
 

@@ -67,7 +67,7 @@ await_daemon() {
     tries=0
     until state=$(ask info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) && [ "$state" != pending ]; do
         tries=$((tries + 1))
-        [ "$tries" -lt 60 ] || fail "its daemon does not answer, or no manager answers it: journalctl -u panal tells why"
+        [ "$tries" -lt 60 ] || fail "its daemon does not respond, or no manager answers it: journalctl -u panal tells why"
         sleep 1
     done
 }

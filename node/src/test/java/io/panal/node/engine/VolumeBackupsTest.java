@@ -436,7 +436,7 @@ class VolumeBackupsTest extends OnOneEngine {
 
             assertThatThrownBy(() ->
                             backUp(backups(setup(RESTIC, 1)), host.directory.resolve("none/_data"), away, settings()))
-                    .hasMessageContaining("does not answer");
+                    .hasMessageContaining("does not respond");
         }
         assertThat(ProcessHandle.current().children())
                 .noneMatch(child -> child.info().command().orElse("").endsWith("restic"));

@@ -189,7 +189,7 @@ class SwarmRegistryTest {
                     new SwarmRegistry(sharing, keeper.containers, keeper.directory.resolve("second"), port)) {
                 assertThatThrownBy(() -> next.check("LOCALHOST:" + port))
                         .as("the next daemon, before a leader has spoken")
-                        .hasMessageContaining("once a leader answers");
+                        .hasMessageContaining("once a leader responds");
                 assertThat(next.await(_ -> true, TIMEOUT).isKnown()).isFalse();
 
                 sharing.swarmLeft();

@@ -26,7 +26,7 @@ final class HostCheck {
                 || Stream.of("freezer", "memory", "pids").anyMatch(name -> Files.isDirectory(CGROUP.resolve(name)));
         if (!hasGroups) {
             lacks.add(
-                    "control groups at %s: mount them (mount -t cgroup2 cgroup2 %s, or apt-get install cgroupfs-mount)"
+                    "cgroups at %s: mount them (mount -t cgroup2 cgroup2 %s, or apt-get install cgroupfs-mount)"
                             .formatted(CGROUP, CGROUP));
         }
         for (String controller : CONTROLLERS) {

@@ -22,7 +22,7 @@ record LabReadiness(Supplier<LabCommands.Ran> standing) {
         }
         if (!ran.isWell()) {
             throw CommandFailure.because(
-                    "the daemon in %s does not answer after %d s:\n%s\nIts log: panal machine ssh %s tail /var/log/panal.log"
+                    "the daemon in %s does not respond after %d s:\n%s\nIts log: panal machine ssh %s tail /var/log/panal.log"
                             .formatted(
                                     machine, TIMEOUT.toSeconds(), ran.output().strip(), machine));
         }

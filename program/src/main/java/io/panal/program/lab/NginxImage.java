@@ -34,7 +34,7 @@ record NginxImage(LabSite site) {
             progress.accept(
                     description.isEmpty()
                             ? "nginx is from the public registry"
-                            : "no public registry answers, so nginx is " + description.replaceFirst("^Made", "made"));
+                            : "no public registry responds, so nginx is " + description.replaceFirst("^Made", "made"));
             return NAME;
         } catch (InvalidReferenceException invalid) {
             throw new IllegalStateException(invalid);
@@ -54,7 +54,7 @@ record NginxImage(LabSite site) {
                 if (waited.hasReached(REMINDER_INTERVAL.multipliedBy(told))) {
                     progress.accept(
                             told++ == 0
-                                    ? "it gets nginx from there or, if that does not answer, makes it from Debian's packages ..."
+                                    ? "it gets nginx from there or, if that does not respond, makes it from Debian's packages ..."
                                     : "still waiting for it (%d s) ..."
                                             .formatted(waited.elapsed().toSeconds()));
                 }

@@ -82,7 +82,7 @@ record RegistryProcess(LabSite site) {
                 .redirectInput(Path.of("/dev/null").toFile())
                 .start();
         if (!awaitListening(started.toHandle())) {
-            throw CommandFailure.because("the lab's registry does not answer on %s:\n%s"
+            throw CommandFailure.because("the lab's registry does not respond on %s:\n%s"
                     .formatted(site.registry(), Files.readString(log).strip()));
         }
         return true;

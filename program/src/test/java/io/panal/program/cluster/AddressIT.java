@@ -360,7 +360,7 @@ class AddressIT {
             panal("address add -d --hook cloud " + routed + ON_EDGES).must();
             assertThat(panal("address ls --format {{.Constraints}}").must()).contains("node.role==manager");
             Eventually.asserted(() ->
-                    assertThat(listed()).contains("the hook is not accepted: its server answers with status 403"));
+                    assertThat(listed()).contains("the hook is not accepted: its server responds with status 403"));
             status.set(201);
             Eventually.asserted(() -> assertThat(listed()).containsPattern(routed + " \\w+ three,two ok"));
             String first = holders(routed).getFirst();

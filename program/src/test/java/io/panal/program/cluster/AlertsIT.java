@@ -73,7 +73,7 @@ class AlertsIT {
         Eventually.asserted(
                 () -> assertThat(panal(place, "secret inspect json").out()).contains("node lost is down"));
         Eventually.asserted(() -> assertThat(panal(place, "alert ls").out())
-                .containsPattern("deaf .* failing: .* does not answer")
+                .containsPattern("deaf .* failing: .* does not respond")
                 .doesNotContain("password"));
         String metrics = place.inside(
                         "two",

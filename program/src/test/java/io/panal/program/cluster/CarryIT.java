@@ -294,7 +294,7 @@ class CarryIT {
             service("fresh", "--constraint node.hostname==one --mount src=fresh,dst=/data")
                     .must();
             awaitTasks("fresh", "one:Running");
-            assertRefused(carry.get(), "Docker does not answer");
+            assertRefused(carry.get(), "Docker does not respond");
         } finally {
             on("one", "kill -CONT $(cat /run/docker.pid)");
         }

@@ -84,7 +84,7 @@ class DoctorIT {
         Eventually.asserted(() -> {
             Ran ran = doctor(asked);
             assertThat(ran.isWell()).isFalse();
-            assertThat(ran.err()).contains("node " + STOPPED + " did not answer: it is down");
+            assertThat(ran.err()).contains("node " + STOPPED + " did not respond: it is down");
         });
         assertThat(doctor(asked, "--node", BROKEN, "--node", "self").must().strip())
                 .isEqualTo("The networks of 2 nodes have no differences.");

@@ -64,7 +64,7 @@ class HostPathsIT extends OnApplicationSwarm {
         assertThat(awaitRunning("s_db")).isEqualTo(home);
         assertThat(on("one", "docker exec s_db.1 ls /data")).isEqualTo("row");
         assertThat(deploy(file.replace("/srv/rows", "/srv/other")).said())
-                .contains("keeps the former driver_opts of volume s_rows");
+                .contains("keeps the previous driver_opts of volume s_rows");
     }
 
     @Test
@@ -87,17 +87,17 @@ class HostPathsIT extends OnApplicationSwarm {
             Eventually.asserted(() -> assertThat(swarm.place()
                             .inside("one", "timeout 60 panal doctor")
                             .said())
-                    .contains("the file system of /mnt/fuse does not answer"));
+                    .contains("the file system of /mnt/fuse does not respond"));
             swarm.restartEachDaemon();
             assertThat(on("one", "cat /var/log/panal.log")).doesNotContain("step=Adopt");
             on("one", "for n in 1 2 3; do timeout 30 docker system df && timeout 30 docker volume ls || exit 1; done");
             assertThat(swarm.place()
                             .inside("one", "timeout 60 docker run --rm -v s_fuse:/data busybox true")
                             .said())
-                    .contains("does not answer");
+                    .contains("does not respond");
             for (String service : List.of("s_bind", "s_volume")) {
                 swarm.panal("service update -d --force --replicas 10 " + service);
-                awaitTask(service, "the file system of /mnt/fuse does not answer");
+                awaitTask(service, "the file system of /mnt/fuse does not respond");
             }
             swarm.panal("service create -d --name other --constraint node.hostname==one busybox sleep 9999");
             awaitRunning("other");

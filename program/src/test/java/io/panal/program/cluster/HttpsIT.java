@@ -680,11 +680,11 @@ class HttpsIT {
         }
         create("shop", "--replicas=0 --label=io.panal.https=shop.example.net:80,stray.example.net:80,lost.invalid:80")
                 .must();
-        awaitListed("shop.example.net .* accept the authority's terms");
+        awaitListed("shop.example.net .* accept the CA's terms");
         // Nothing listens on this port.
         panal("route settings --accept-terms --directory https://%s:14001/dir".formatted(place.host()))
                 .must();
-        awaitListed("shop.example.net .* does not answer");
+        awaitListed("shop.example.net .* does not respond");
         awaitListed("stray.example.net points to %s, which is no node".formatted(place.host()));
         awaitListed("lost.invalid does not resolve");
 

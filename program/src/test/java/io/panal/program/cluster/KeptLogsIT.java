@@ -54,7 +54,7 @@ class KeptLogsIT extends OnApplicationSwarm {
         await("docker -c bank service logs --raw web", "new");
         assertThat(said("DOCKER_CONTEXT=shop panal service logs --removed web" + sum))
                 .isEqualTo(all);
-        assertThat(said("DOCKER_CONTEXT=bank panal service logs --removed web")).contains("no node that answers keeps");
+        assertThat(said("DOCKER_CONTEXT=bank panal service logs --removed web")).contains("no node that responds keeps");
 
         on("three", KILL_DAEMON);
         assertThat(on("one", "docker service logs --raw web").strip()).isEqualTo("new");

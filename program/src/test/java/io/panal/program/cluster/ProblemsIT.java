@@ -86,7 +86,7 @@ class ProblemsIT {
     Stream<Row> rows() {
         return Stream.of(
                 new Row(
-                        "runtime: node small: containerd does not answer",
+                        "runtime: node small: containerd does not respond",
                         () -> run("small", "pkill -STOP -x containerd"),
                         this::cureContainerd),
                 new Row("leader: node one: a turn of the leader takes more than", () -> run("one", HOLD), _ -> {
@@ -123,11 +123,11 @@ class ProblemsIT {
                     run("three", command);
                 }),
                 new Row(
-                        "processes: node small: tasks wait for processor time",
+                        "processes: node small: tasks wait for CPU time",
                         this::starveTasks,
                         this::cureProcessors),
                 new Row(
-                        "networks: node small: tasks cannot resolve outside names: no answer comes from the DNS server 127.0.0.9",
+                        "networks: node small: tasks cannot resolve outside names: no response comes from the DNS server 127.0.0.9",
                         this::silenceNames,
                         file -> run("small", NAMES.formatted("127.0.0.10") + "echo nameserver 127.0.0.10 >" + file)),
                 new Row("peers: node small: it is behind NAT", this::joinBehindNat, this::cureNat));
@@ -167,16 +167,16 @@ class ProblemsIT {
     }
 
     private void cureContainerd(String command) {
-        assertThat(doctor("small")).contains("WRONG  runtime: node small: containerd does not answer");
-        assertThat(get("small", "/healthz")).contains("HTTP/1.1 503", "containerd does not answer");
-        assertThat(get("one", "/healthz")).contains("HTTP/1.1 200", "node small: containerd does not answer");
+        assertThat(doctor("small")).contains("WRONG  runtime: node small: containerd does not respond");
+        assertThat(get("small", "/healthz")).contains("HTTP/1.1 503", "containerd does not respond");
+        assertThat(get("one", "/healthz")).contains("HTTP/1.1 200", "node small: containerd does not respond");
         assertThat(get("one", "/metrics"))
                 .contains("panal_problem_since_seconds{follows=\"\",kind=\"runtime\",object=\"node/small\"");
         create("spread", "--replicas=4", SLEEP);
         assertThat(ask("one", "service ps spread --format {{.Node}}").lines())
                 .hasSize(4)
                 .doesNotContain("small", "");
-        assertThat(ask("one", "service why spread")).contains("Problem: node small: containerd does not answer");
+        assertThat(ask("one", "service why spread")).contains("Problem: node small: containerd does not respond");
         run("small", command);
     }
 
@@ -301,7 +301,7 @@ class ProblemsIT {
                 .contains(
                         "WRONG  volumes: node small: the disk of /mnt/disk, to which a container may write, is 100 % full",
                         "WRONG  services: service deaf: on small, task deaf.1 listens on 81, not on the target port 80",
-                        "WRONG  services: service tight: on small, a task waits for processor time at its own limit",
+                        "WRONG  services: service tight: on small, a task waits for CPU time at its own limit",
                         "`docker service update --limit-cpu 1 tight`")
                 .containsPattern(
                         "service warms: a task is not ready on small: its health check fails: .*/ready: not found"));

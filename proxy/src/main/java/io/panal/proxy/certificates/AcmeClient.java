@@ -156,7 +156,7 @@ final class AcmeClient implements AutoCloseable {
         String authority = URI.create(settings.directory()).getHost();
         if (isAborted) {
             return new IOException(
-                    "%s has not finished its answer within %d s".formatted(authority, CALL_TIMEOUT.toSeconds()),
+                    "%s has not finished its response within %d s".formatted(authority, CALL_TIMEOUT.toSeconds()),
                     failure);
         }
         return switch (failure) {
@@ -183,7 +183,7 @@ final class AcmeClient implements AutoCloseable {
             case AcmeNetworkException _ -> {
                 Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
                 yield new IOException(
-                        "%s does not answer: %s"
+                        "%s does not respond: %s"
                                 .formatted(authority, Objects.requireNonNullElse(cause.getMessage(), "no connection")),
                         failure);
             }
@@ -251,7 +251,7 @@ final class AcmeClient implements AutoCloseable {
         String proof =
                 challenge instanceof Dns01Challenge dns ? dns.getDigest() : ((Http01Challenge) challenge).getToken();
         if (!proof.matches("[\\w-]{1,255}")) {
-            throw new RefusedException("the authority's token is not base64url", true, Optional.empty());
+            throw new RefusedException("the CA's token is not base64url", true, Optional.empty());
         }
         return proof;
     }
@@ -261,7 +261,7 @@ final class AcmeClient implements AutoCloseable {
         return authorization
                 .<Challenge>findChallenge(type)
                 .orElseThrow(() ->
-                        new RefusedException("the authority offers no challenge " + type, true, Optional.empty()));
+                        new RefusedException("the CA offers no challenge " + type, true, Optional.empty()));
     }
 
     private boolean hasRenewalInformation() throws AcmeException {
@@ -297,7 +297,7 @@ final class AcmeClient implements AutoCloseable {
                     .renewing(Chains.usualRenewal(chain.getFirst()));
         } catch (IOException useless) {
             throw new RefusedException(
-                    "the authority's certificate is useless: " + useless.getMessage(), true, Optional.empty());
+                    "the CA's certificate is useless: " + useless.getMessage(), true, Optional.empty());
         }
     }
 
@@ -316,7 +316,7 @@ final class AcmeClient implements AutoCloseable {
 
     private static RefusedException invalid(Optional<Problem> problem) {
         return new RefusedException(
-                "the authority could not validate the name: "
+                "the CA could not validate the name: "
                         + problem.map(Problem::toString).orElse("it gives no reason"),
                 true,
                 Optional.empty());

@@ -136,7 +136,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         } catch (IOException failed) {
             LOG.log(
                     INFO,
-                    () -> "the authority did not say when to renew reason="
+                    () -> "the CA did not say when to renew reason="
                             + Printable.line(String.valueOf(failed.getMessage())));
             return new Certificate.Renewal(
                     issued.renewal().at(), Optional.of(Instant.now().plus(INQUIRY_RETRY_DELAY)));

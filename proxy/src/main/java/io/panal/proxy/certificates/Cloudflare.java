@@ -128,7 +128,7 @@ final class Cloudflare implements DnsProvider {
                     .readAllBytes());
         } catch (IOException | Codec.Malformed | IllegalArgumentException failed) {
             throw new IOException(
-                    "Cloudflare's API does not answer: "
+                    "Cloudflare's API does not respond: "
                             + Objects.requireNonNullElse(failed.getMessage(), "no connection"),
                     failed);
         }

@@ -95,7 +95,7 @@ record DnsLookups(Optional<InetSocketAddress> first) {
                 .filter(record -> record.getType() == Type.SOA)
                 .map(record -> record.getName())
                 .findFirst()
-                .orElseThrow(() -> new IOException("no name server answers for " + name.toString(true)));
+                .orElseThrow(() -> new IOException("no name server responds for " + name.toString(true)));
     }
 
     /// One address of each of the zone's name servers, and [#first].

@@ -29,12 +29,12 @@ final class LimitedConnection extends DefaultConnection {
                     request.build(), BodyHandlers.limiting(BodyHandlers.ofInputStream(), RESPONSE_BYTES_MAX));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while the authority answered");
+            throw new InterruptedIOException("interrupted while the CA responded");
         }
         if (lastResponse.headers().allValues("Content-Encoding").stream()
                 .anyMatch(encoding -> !encoding.equals("identity"))) {
             lastResponse.body().close();
-            throw new ProtocolException("its answer is compressed, although Panal has not asked for that");
+            throw new ProtocolException("its response is compressed, although Panal has not asked for that");
         }
     }
 }

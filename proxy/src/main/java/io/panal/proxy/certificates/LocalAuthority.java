@@ -140,7 +140,7 @@ final class LocalAuthority {
             return new JcaX509CertificateConverter()
                     .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));
         } catch (GeneralSecurityException | OperatorCreationException impossible) {
-            throw new IllegalStateException("the swarm's authority for routes cannot sign", impossible);
+            throw new IllegalStateException("the swarm's CA for routes cannot sign", impossible);
         }
     }
 }

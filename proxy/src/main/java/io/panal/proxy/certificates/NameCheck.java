@@ -63,7 +63,7 @@ record NameCheck(String host, View view) {
             InetAddress address = replies.getOrDefault(Reply.WRONG, addresses.getFirst());
             String shown = Cidr.shown(address);
             throw new IOException(node(address)
-                    .map(node -> "%s points to node %s (%s), but Panal does not answer on its port 80: run panal doctor"
+                    .map(node -> "%s points to node %s (%s), but Panal does not respond on its port 80: run panal doctor"
                             .formatted(host, node.hostname(), shown))
                     .orElse("%s points to %s, which is no node".formatted(host, shown)));
         }

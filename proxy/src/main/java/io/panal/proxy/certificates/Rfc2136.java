@@ -56,7 +56,7 @@ final class Rfc2136 implements DnsProvider {
         resolver.setTSIGKey(key);
         Message response = DnsLookups.send(resolver, update)
                 .orElseThrow(
-                        () -> new IOException("the name server %s does not answer".formatted(server.getHostString())));
+                        () -> new IOException("the name server %s does not respond".formatted(server.getHostString())));
         if (response.getRcode() != Rcode.NOERROR) {
             throw new IOException(
                     "%s refuses to change %s (%s): check the key's name, algorithm and rights, and the clocks"

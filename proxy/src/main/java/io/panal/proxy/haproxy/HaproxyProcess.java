@@ -107,7 +107,7 @@ final class HaproxyProcess {
         // Without its socket it can never be changed again.
         isHung = !Files.exists(files.socket())
                 || (known.used().equals(used()) && (isHeld || known.end().isOver()));
-        throw new IOException(isHung ? "HAProxy hangs, and will be replaced" : "HAProxy does not answer");
+        throw new IOException(isHung ? "HAProxy hangs, and will be replaced" : "HAProxy does not respond");
     }
 
     private Optional<Duration> used() {
@@ -139,7 +139,7 @@ final class HaproxyProcess {
                     "-sf",
                     Long.toString(previous.get().pid())));
         } else if (isRunning()) {
-            throw new IOException("HAProxy is too busy to take the newest routes; it goes on with the former ones");
+            throw new IOException("HAProxy is too busy to take the newest routes; it goes on with the previous ones");
         } else {
             // One that hangs has the ports, and cannot hand them over. An earlier daemon may have started it.
             end(listener().isPresent() ? ours() : List.of());

@@ -68,7 +68,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
                     selector.select(_ -> {}, Math.max(1, end.left().toMillis()));
                 }
             }
-            throw new IOException("HAProxy does not answer");
+            throw new IOException("HAProxy does not respond");
         }
     }
 

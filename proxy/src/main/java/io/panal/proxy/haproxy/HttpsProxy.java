@@ -133,7 +133,7 @@ public final class HttpsProxy implements AutoCloseable {
 
     /// Why this node does not serve all routes, for an operator; empty if it does.
     public Optional<String> problem() {
-        String busy = "HAProxy is too busy to answer the daemon: `panal route logs` shows its clients";
+        String busy = "HAProxy is too busy to respond to the daemon: `panal route logs` shows its clients";
         return Optional.of(problem)
                 .filter(text -> !text.isEmpty())
                 .or(() -> isSilent ? Optional.of(busy) : Optional.empty());

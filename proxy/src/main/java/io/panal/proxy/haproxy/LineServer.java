@@ -66,7 +66,7 @@ final class LineServer {
             if (!Thread.currentThread().isInterrupted()) {
                 LOG.log(
                         WARNING,
-                        () -> "cannot answer HAProxy, trying again socket=%s reason=%s"
+                        () -> "cannot respond to HAProxy, trying again socket=%s reason=%s"
                                 .formatted(socket, failed.getMessage()));
             }
         }

@@ -51,7 +51,7 @@ public record AddressProbe(String user, List<Integer> routerIds) {
                     neighbour(address).map("the host with the MAC "::concat).orElse(""), foreignIds());
         }
         // A cloud's network may answer ARP for every address.
-        return new AddressProbe(address.isReachable(TIMEOUT_MILLIS) ? "a host that answers there" : "", foreignIds());
+        return new AddressProbe(address.isReachable(TIMEOUT_MILLIS) ? "a host that responds there" : "", foreignIds());
     }
 
     /// What several nodes have found; empty if none has answered.

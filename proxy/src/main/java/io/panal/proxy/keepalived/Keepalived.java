@@ -265,10 +265,10 @@ final class Keepalived {
     private static String hookError(String[] result) {
         return "the hook is not accepted: "
                 + switch (result[0]) {
-                    case "0" -> "its server answers with status " + result[1];
+                    case "0" -> "its server responds with status " + result[1];
                     case "6" -> "its host name is unknown";
                     case "7" -> "its server takes no connection";
-                    case "28" -> "its server does not answer within 10 s";
+                    case "28" -> "its server does not respond within 10 s";
                     case "60" -> "its server's certificate is not trusted";
                     case String other -> "curl ends with status " + other;
                 };

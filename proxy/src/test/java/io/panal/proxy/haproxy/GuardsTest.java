@@ -345,7 +345,7 @@ class GuardsTest extends HaproxyHarness {
                     return true;
                 }
             });
-            assertThatThrownBy(haproxy::tidy).hasMessage("HAProxy does not answer");
+            assertThatThrownBy(haproxy::tidy).hasMessage("HAProxy does not respond");
             assertThatThrownBy(() -> serve("a.test:8080,a.test/new:1")).hasMessageContaining("too busy");
             assertThat(head(send(kept, "HEAD /"))).contains(" 200 ");
         } finally {

@@ -80,7 +80,7 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
             gap = backups.isEmpty() ? gap + 1 : 0;
         }
         if (free.isEmpty()) {
-            throw new IOException("%s has the backups of %d other swarms: delete those of former drills"
+            throw new IOException("%s has the backups of %d other swarms: delete those of previous drills"
                     .formatted(first, NUMBER_MAX));
         }
         try (var restic = new Restic(free.orElseThrow(), setup)) {

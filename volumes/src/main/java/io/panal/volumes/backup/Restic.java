@@ -412,7 +412,7 @@ public final class Restic implements Closeable {
     private void requireSuccess(ResticProcess restic) throws IOException {
         if (restic.isCutOff()) {
             throw new IOException(
-                    "%s answers with too much for the daemon's memory: delete snapshots with restic forget, or give the daemon more memory with PANAL_DAEMON_HEAP"
+                    "%s responds with too much for the daemon's memory: delete snapshots with restic forget, or give the daemon more memory with PANAL_DAEMON_HEAP"
                             .formatted(repository));
         }
         if (restic.status() == NOT_INSTALLED) {

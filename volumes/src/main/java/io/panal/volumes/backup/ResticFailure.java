@@ -28,7 +28,7 @@ enum ResticFailure {
             "does not exist: check RESTIC_REPOSITORY. It exists after the first backup; a directory only on the node that made it, which --node names"),
     SILENT(
             "dial tcp|timeout|deadline exceeded|connection reset|unable to start the sftp session|ssh command exited|connection lost",
-            "does not answer: check its server and the network from this node, and try again"),
+            "does not respond: check its server and the network from this node, and try again"),
     OTHER("", "cannot be used: remove the cause, and try again");
 
     private final Pattern words;

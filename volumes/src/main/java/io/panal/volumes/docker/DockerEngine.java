@@ -133,7 +133,7 @@ record DockerEngine(Path socket) {
                     .getFirst()
                     .get();
         } catch (CancellationException _) {
-            throw new IOException("Docker does not answer at %s within %d s: restart or stop it, and try again"
+            throw new IOException("Docker does not respond at %s within %d s: restart or stop it, and try again"
                     .formatted(socket, TIMEOUT.toSeconds()));
         } catch (ExecutionException failed) {
             throw new IOException(

@@ -137,7 +137,7 @@ final class Receptions {
             } catch (IOException failed) {
                 if (end.isOver()) {
                     throw new IOException(
-                            "the source does not answer at %s, TCP port %d (%s): open that port between the nodes, and try again"
+                            "the source does not respond at %s, TCP port %d (%s): open that port between the nodes, and try again"
                                     .formatted(source.address(), source.port(), failed.getMessage()),
                             failed);
                 }

@@ -387,7 +387,7 @@ public final class VolumeCopies {
                         .isPresent()
                 && users(name).isEmpty()) {
             host.remove(name);
-            LOG.log(INFO, () -> "former copy of a volume deleted name=" + name);
+            LOG.log(INFO, () -> "previous copy of a volume deleted name=" + name);
         }
     }
 

@@ -72,7 +72,7 @@ final class StoredSums implements AutoCloseable {
                 return true;
             });
         } catch (IOException failed) {
-            LOG.log(System.Logger.Level.DEBUG, () -> "sums of a copy were not kept reason=" + failed.getMessage());
+            LOG.log(System.Logger.Level.DEBUG, () -> "checksums of a copy were not kept reason=" + failed.getMessage());
         }
     }
 

@@ -81,7 +81,7 @@ final class ClusterReader {
             search(now);
         }
         if (trouble.isEmpty() && hasWaited(SILENCE_LIMIT, now)) {
-            trouble = Optional.of("no answer within %d seconds".formatted(SILENCE_LIMIT.toSeconds()));
+            trouble = Optional.of("no response within %d seconds".formatted(SILENCE_LIMIT.toSeconds()));
         }
         if (current == null) {
             return Optional.of(nextSearch);

@@ -66,7 +66,7 @@ public final class Managers implements AutoCloseable {
         } catch (ExecutionException refused) {
             throw failure(refused);
         } catch (TimeoutException _) {
-            throw new IOException("no answer within %d seconds".formatted(TIMEOUT.toSeconds()));
+            throw new IOException("no response within %d seconds".formatted(TIMEOUT.toSeconds()));
         } catch (RejectedExecutionException closed) {
             throw new IOException("the cluster is no longer watched", closed);
         } catch (InterruptedException _) {

@@ -38,9 +38,9 @@ final class PictureChanges {
         Optional<String> was = before.picture().trouble();
         Optional<String> is = after.picture().trouble();
         if (was.isEmpty() && is.isPresent()) {
-            add("leader", "", "No manager answers: " + is.get(), "Ningún manager responde: " + is.get());
+            add("leader", "", "No manager responds: " + is.get(), "Ningún manager responde: " + is.get());
         } else if (was.isPresent() && is.isEmpty()) {
-            add("leader", "", "The managers answer again", "Los managers vuelven a responder");
+            add("leader", "", "The managers respond again", "Los managers vuelven a responder");
         }
     }
 
@@ -64,7 +64,7 @@ final class PictureChanges {
                         add("node", name, name + " is back", name + " ha vuelto");
                     }
                 }
-                case "down" -> add("node", name, name + " does not answer", name + " no responde");
+                case "down" -> add("node", name, name + " does not respond", name + " no responde");
                 default -> {}
             }
         }

@@ -64,7 +64,7 @@ public record Engines(Machines machines) {
             } catch (TimeoutException silent) {
                 // The interrupt closes the request's socket.
                 response.cancel(true);
-                throw new IOException("the engine of %s does not answer".formatted(name), silent);
+                throw new IOException("the engine of %s does not respond".formatted(name), silent);
             } catch (ExecutionException failed) {
                 if (failed.getCause() instanceof IOException failure) {
                     throw failure;

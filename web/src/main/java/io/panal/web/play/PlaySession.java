@@ -133,7 +133,7 @@ public final class PlaySession {
     /// @throws HttpRefusal 409 if none answers
     public MachineName manager() throws IOException {
         return manager(states.running())
-                .orElseThrow(() -> new HttpRefusal(409, "no manager of this session's swarm answers"));
+                .orElseThrow(() -> new HttpRefusal(409, "no manager of this session's swarm responds"));
     }
 
     /// Engines that may know the session's swarm: those of running machines, except unplugged ones, whose

@@ -123,7 +123,7 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
                 response = finalHead(fromServer);
             } catch (IOException silent) {
                 respond(client, "502 Bad Gateway", List.of(), """
-                        No web server answers at port %1$d. If its service is still starting, reload this page.
+                        No web server responds at port %1$d. If its service is still starting, reload this page.
                         Ningún servidor web responde en el puerto %1$d. Si su servicio está arrancando, recarga la página.
                         """.formatted(target.getPort()));
                 return;

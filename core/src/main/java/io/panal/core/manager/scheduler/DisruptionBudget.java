@@ -144,7 +144,7 @@ public final class DisruptionBudget {
             return Optional.of(unready(task));
         }
         if (!isHeard.test(task.nodeId().orElseThrow())) {
-            return Optional.of(absence(task, "whose node does not answer", true));
+            return Optional.of(absence(task, "whose node does not respond", true));
         }
         for (VolumeUse use : VolumeClaims.uses(task, view)) {
             Optional<Absence> busy = view.volumeNamed(use.name()).flatMap(volume -> forVolume(task, volume));

@@ -187,7 +187,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
             Future<Lines> response = responses.next();
             Lines given = response.state() == Future.State.SUCCESS
                     ? response.resultNow()
-                    : new Lines(List.of(), List.of("it does not answer, so its lines are missing"));
+                    : new Lines(List.of(), List.of("it does not respond, so its lines are missing"));
             given.lines().forEach(line -> lines.add(line.withNode(node.hostname())));
             given.problems().forEach(reason -> problems.add("node %s: %s".formatted(node.hostname(), reason)));
         }

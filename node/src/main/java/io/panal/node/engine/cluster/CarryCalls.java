@@ -102,7 +102,7 @@ public record CarryCalls(Carrier local, Swarm swarm) {
         return Questions.<Node, Carrier.Response>askAll(nodes, node -> () -> ask(node, request), NODE_TIMEOUT).stream()
                 .map(response -> response.state() == Future.State.SUCCESS
                         ? response.resultNow()
-                        : Carrier.Response.failed("the node does not answer: repeat the command"))
+                        : Carrier.Response.failed("the node does not respond: repeat the command"))
                 .toList();
     }
 
@@ -117,7 +117,7 @@ public record CarryCalls(Carrier local, Swarm swarm) {
                     : swarm.askCarrier(node.id(), request);
         } catch (IOException failed) {
             return Carrier.Response.failed(
-                    "the node does not answer (%s): repeat the command".formatted(failed.getMessage()));
+                    "the node does not respond (%s): repeat the command".formatted(failed.getMessage()));
         }
     }
 

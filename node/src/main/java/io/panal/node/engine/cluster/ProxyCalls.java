@@ -55,7 +55,7 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
         for (int at = 0; at < nodes.size(); at++) {
             NodeProxies.Report report = reports.get(at).state() == Future.State.SUCCESS
                     ? reports.get(at).resultNow()
-                    : new NodeProxies.Report("its daemon does not answer", List.of(), List.of());
+                    : new NodeProxies.Report("its daemon does not respond", List.of(), List.of());
             shown.add(new Shown(
                     nodes.get(at).hostname(),
                     report.problem().isEmpty()

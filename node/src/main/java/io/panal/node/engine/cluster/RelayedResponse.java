@@ -48,7 +48,7 @@ record RelayedResponse(ParsedResponse response, String action) {
         };
         boolean isKnown = status == (action.equals("exec") ? 201 : 200) || (status == 101 && isDuplex());
         if (!isKnown || !types.contains(type()) || !response.header(STAT).matches("[A-Za-z0-9+/=]*")) {
-            throw new IOException("its answer with status %d does not fit the request".formatted(status));
+            throw new IOException("its response with status %d does not fit the request".formatted(status));
         }
     }
 
@@ -72,7 +72,7 @@ record RelayedResponse(ParsedResponse response, String action) {
                                 .filter("Id"::equalsIgnoreCase)
                                 .count()
                         > 1) {
-            throw new IOException("its answer names something else");
+            throw new IOException("its response names something else");
         }
         return object;
     }
@@ -80,7 +80,7 @@ record RelayedResponse(ParsedResponse response, String action) {
     private byte[] body() throws IOException {
         byte[] body = response.readNBytes(JSON_BYTES + 1);
         if (body.length > JSON_BYTES) {
-            throw new IOException("its answer is longer than %d MiB".formatted(JSON_BYTES >> 20));
+            throw new IOException("its response is longer than %d MiB".formatted(JSON_BYTES >> 20));
         }
         return body;
     }
@@ -89,7 +89,7 @@ record RelayedResponse(ParsedResponse response, String action) {
         try {
             return Codec.JSON.readLimited(body, ObjectNode.class);
         } catch (Codec.Malformed malformed) {
-            throw new IOException("its answer is no JSON object of a usual size", malformed);
+            throw new IOException("its response is no JSON object of a usual size", malformed);
         }
     }
 
@@ -135,7 +135,7 @@ record RelayedResponse(ParsedResponse response, String action) {
         }
         byte[] frame = Arrays.copyOf(header, HEADER_BYTES + length);
         if (node.readNBytes(frame, HEADER_BYTES, length) < length) {
-            throw new EOFException("its answer ended within a frame");
+            throw new EOFException("its response ended within a frame");
         }
         client.write(frame);
         return true;

@@ -157,7 +157,7 @@ public final class RemoteTasks {
         } catch (IOException silent) {
             throw new HttpRefusal(
                     isInspection ? 404 : 503,
-                    "the task runs on node %s, which does not answer: %s".formatted(node, silent.getMessage()));
+                    "the task runs on node %s, which does not respond: %s".formatted(node, silent.getMessage()));
         }
     }
 
@@ -316,7 +316,7 @@ public final class RemoteTasks {
         try {
             var _ = receive(stream);
         } catch (IOException late) {
-            LOG.log(Level.DEBUG, () -> "a stream broke after its answer reason=" + late.getMessage());
+            LOG.log(Level.DEBUG, () -> "a stream broke after its response reason=" + late.getMessage());
         }
     }
 

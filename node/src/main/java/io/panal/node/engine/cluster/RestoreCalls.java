@@ -185,7 +185,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         String requested = call.query().text("copy");
         List<VolumeInquiries.Copy> fitting = copiesOn(node, name)
                 .orElseThrow(
-                        () -> new HttpRefusal(503, node.hostname() + " does not answer: try again when it is back"))
+                        () -> new HttpRefusal(503, node.hostname() + " does not respond: try again when it is back"))
                 .stream()
                 .filter(copy -> requested.isEmpty() || copy.name().equals(requested))
                 .toList();

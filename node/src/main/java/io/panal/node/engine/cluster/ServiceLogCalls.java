@@ -92,7 +92,7 @@ public final class ServiceLogCalls {
         List<Holder> holders =
                 search().ofRemoved(call.name("name"), view, Caller.current().limited());
         if (holders.isEmpty()) {
-            throw new HttpRefusal(404, "no node that answers keeps logs of a removed service " + call.name("name"));
+            throw new HttpRefusal(404, "no node that responds keeps logs of a removed service " + call.name("name"));
         }
         stream(call, false, new Sources(view, holders, _ -> List.of()));
     }

@@ -53,7 +53,7 @@ public final class SwarmRegistryCalls {
         if (!status.isKnown()) {
             throw new HttpRefusal(
                     503,
-                    "the swarm's registry opens on this node once a leader answers: `docker info` shows the node's state");
+                    "the swarm's registry opens on this node once a leader responds: `docker info` shows the node's state");
         }
         return status;
     }

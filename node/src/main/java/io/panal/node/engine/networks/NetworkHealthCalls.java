@@ -115,7 +115,7 @@ public final class NetworkHealthCalls {
         String error = "";
         try {
             if (response.isCancelled()) {
-                error = "it has not answered for %d s".formatted(TIMEOUT.toSeconds());
+                error = "it has not responded for %d s".formatted(TIMEOUT.toSeconds());
             } else {
                 health = response.get();
             }
