@@ -105,6 +105,11 @@ class DocumentsTest {
     }
 
     @Test
+    void expectationsOfTestsAreHiddenFromTheReader() {
+        assertThat(pages("start|guides|concepts|reference|es")).flatMap(Sources::lines).filteredOn(line -> line.contains(" # shows ")).isEmpty();
+    }
+
+    @Test
     void theMenuHasEveryPage() {
         String menu = text(Sources.ending("mkdocs.yml"));
 

@@ -116,7 +116,7 @@ class GaleraIT {
     @Order(6)
     void theGuidesCommandsStartItAfterAPowerCutOfEverything() throws IOException {
         String[] blocks = Files.readString(Guide.page("guides/galera.md"))
-                .split("## Start again", 2)[1]
+                .split("## Bootstrap the cluster", 2)[1]
                 .split("```(bash)?", -1);
         client.during("a power cut of all", () -> {
             swarm.place().machine("kill", "one", "two", "three").must();

@@ -46,6 +46,7 @@ final class Guide {
     private static final Pattern PRINTED = Pattern.compile("(?s)" + BEGIN + "\n(.*?)" + END);
     private static final Pattern SHOWN = Pattern.compile("(```sh\n(?:(?!```).*\n)+```\n\n```text\n)((?:(?!```).*\n)*)");
     private static final Pattern TABLE_HEAD = Pattern.compile("[A-Z][A-Z ]+ {3}[A-Z ]+");
+    private static final Pattern HIDDEN_EXPECTATION = Pattern.compile("<!-- test: line (\\d+) (shows .*) -->");
     private static final int SHOWN_LINES_MAX = 28;
 
     private Guide() {}
@@ -55,10 +56,29 @@ final class Guide {
         return Path.of("..", "docs", name);
     }
 
+    /// Reads a page, and turns each hidden expectation into a comment on the command that it checks.
+    ///
+    /// `<!-- test: line 2 shows TEXT -->` belongs to the second line of the next `sh` block.
+    static String read(Path page) throws IOException {
+        List<String> lines = new ArrayList<>(Files.readAllLines(page));
+        for (int i = 0; i < lines.size(); i++) {
+            Matcher expectation = HIDDEN_EXPECTATION.matcher(lines.get(i));
+            if (expectation.matches()) {
+                int fence = i + lines.subList(i, lines.size()).indexOf("```sh");
+                int target = fence + Integer.parseInt(expectation.group(1));
+                assertThat(lines.subList(i, target + 1)).as("the block after %s:%d", page, i + 1).contains("```sh").doesNotContain("```");
+                lines.set(target, lines.get(target).replaceFirst(" # .*", "") + " # " + expectation.group(2));
+                lines.set(i, "");
+            }
+        }
+        return String.join("\n", lines) + "\n";
+    }
+
     /// @param document a page in Markdown
     /// @param adapted changes each command for the place where it runs
     static String script(List<String> document, Path home, UnaryOperator<String> adapted) {
-        List<String> script = new ArrayList<>(PRELUDE.lines().toList());
+        assertThat(document).as("read the page with Guide.read").noneMatch(HIDDEN_EXPECTATION.asMatchPredicate());
+List<String> script = new ArrayList<>(PRELUDE.lines().toList());
         script.add("cd '%s'".formatted(home));
         for (int start = 0; start < document.size(); start++) {
             String fence = document.get(start);

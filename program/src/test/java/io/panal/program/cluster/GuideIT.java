@@ -36,7 +36,7 @@ class GuideIT {
 
     @Test
     void theLabsPageIsTrueOfTheDockerClientAndOfOurOwn() throws IOException {
-        List<String> page = Files.readString(LAB)
+        List<String> page = Guide.read(LAB)
                 .replaceFirst(WHOLE_LAB, "")
                 .lines()
                 .flatMap(line -> said(line).stream())
@@ -46,7 +46,7 @@ class GuideIT {
         Commands.run("cp", "-R", "../examples", place.storage().toString()).must();
         String script = Guide.script(page.subList(0, end), place.storage(), this::inPlace)
                 + Guide.LONGER_WAITS
-                + Guide.script(Files.readAllLines(CHALLENGE), place.storage(), this::inPlace)
+                + Guide.script(Guide.read(CHALLENGE).lines().toList(), place.storage(), this::inPlace)
                 + "unset wait_seconds\n"
                 + Guide.script(page.subList(end, page.size()), place.storage(), this::inPlace);
         Path file = Files.writeString(place.storage().resolve("guide.sh"), script);

@@ -188,7 +188,7 @@ class ManualIT {
         Iterator<Runnable> next = List.of(scenes).iterator();
         Path page = Guide.page(name);
         String printed = "";
-        for (String part : Files.readString(page).split("(?=" + SERVER + ")", -1)) {
+        for (String part : Guide.read(page).split("(?=" + SERVER + ")", -1)) {
             String token = first(TOKEN, printed).map(MatchResult::group).orElse("");
             String script = Guide.script(
                     part.lines().toList(),

@@ -149,7 +149,7 @@ class UsersIT {
     @Test
     void theGuideWorks() throws IOException {
         String said = shell(Guide.script(
-                        Files.readAllLines(Guide.page("guides/users.md")),
+                        Guide.read(Guide.page("guides/users.md")).lines().toList(),
                         home,
                         line -> line.replace("image: nginx", "image: " + managers.image())))
                 .must();
