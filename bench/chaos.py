@@ -181,9 +181,9 @@ class Machine:
     def doctor(self):
         """Its findings without notes. It asks the socket, because a wrong clock or address spoils TLS."""
         first = self.processes(FIRST_PROCESS)
-        said = first and run(self.panal, "-H", f"unix:///proc/{first[0]}/root/run/panal/docker.sock", "doctor", "--json", check=False)
+        output = first and run(self.panal, "-H", f"unix:///proc/{first[0]}/root/run/panal/docker.sock", "doctor", "--json", check=False)
         # The others are checks of this script's host.
-        return [found for check in json.loads(said or "[]") for found in check["Found"] if found.get("Severity", "note") != "note"]
+        return [found for check in json.loads(output or "[]") for found in check["Found"] if found.get("Severity", "note") != "note"]
 
     def standing(self):
         return self.must("GET", "/info")["Swarm"]
@@ -197,8 +197,8 @@ class Machine:
 
     def term(self):
         """The Raft term on this machine's disk; 0 if it is off or no manager."""
-        said = self.shell(f"sed -n s/^term=//p {LOG}/current/raft-meta")
-        return int(said) if said.isdigit() else 0
+        output = self.shell(f"sed -n s/^term=//p {LOG}/current/raft-meta")
+        return int(output) if output.isdigit() else 0
 
     def power(self, command):
         run(self.panal, "machine", command, self.name)
@@ -576,11 +576,11 @@ class Nemesis:
 
     def fault_demote_beside_full_disk(self, target):
         full = target if target.is_manager else self.chance.choice(self.swarm.managers())
-        asked, demoted = [manager for manager in self.swarm.managers() if manager is not full]
+        coordinator, demoted = [manager for manager in self.swarm.managers() if manager is not full]
         with self.fault("full-disk", full):
             full.await_error("is full")
-            node = retry(lambda: asked.must("GET", f"/nodes/{demoted.node}"))
-            reply = asked.call("POST", f"/nodes/{demoted.node}/update?version={node['Version']['Index']}", {**node["Spec"], "Role": "worker"})
+            node = retry(lambda: coordinator.must("GET", f"/nodes/{demoted.node}"))
+            reply = coordinator.call("POST", f"/nodes/{demoted.node}/update?version={node['Version']['Index']}", {**node["Spec"], "Role": "worker"})
             expect("loss of quorum" in reply.body, f"the demotion was not refused: {reply}")
             yield
 
@@ -632,7 +632,7 @@ class Nemesis:
         try:
             clone = Machine(options.panal, name)
             clone.daemon("stop")
-            run("cp", "-aT", *(f"/proc/{each.processes(FIRST_PROCESS)[0]}/root{SWARM}" for each in (target, clone)), check=False)
+            run("cp", "-aT", *(f"/proc/{machine.processes(FIRST_PROCESS)[0]}/root{SWARM}" for machine in (target, clone)), check=False)
             clone.daemon("start")
             if retry(clone.standing)["LocalNodeState"] == "locked":
                 clone.must("POST", "/swarm/unlock", {"UnlockKey": self.swarm.unlock_keys[0]})
@@ -655,7 +655,7 @@ class Nemesis:
         yield
         for manager in lost:  # one by one: together they would be a second swarm for a moment
             manager.daemon("start")
-            retry(lambda: expect((said := manager.standing())["LocalNodeState"] == "active" and not said["ControlAvailable"], f"{manager.name} still manages"))
+            retry(lambda: expect((swarm_info := manager.standing())["LocalNodeState"] == "active" and not swarm_info["ControlAvailable"], f"{manager.name} still manages"))
             self.set_node(manager, Role="manager")
 
     def set_node(self, machine, **fields):
@@ -713,9 +713,9 @@ def check_roles(swarm):
         found = machine.shell(f"cd {SWARM}; openssl x509 -noout -subject -in certificates/swarm-node.crt | grep -o 'swarm-[a-z]*'; "
                               """grep -ac '"Manager":true' seat; ls -d raft""").split()
         expect(found == (["swarm-manager", "1", "raft"] if machine.is_manager else ["swarm-worker", "0"]), f"{machine.name} has {found}")
-        said = machine.standing()
-        expect((said["LocalNodeState"], said["ControlAvailable"], said["Error"], said.get("WaitsFor")) == ("active", machine.is_manager, "", None),
-               f"{machine.name} says {said}")
+        swarm_info = machine.standing()
+        expect((swarm_info["LocalNodeState"], swarm_info["ControlAvailable"], swarm_info["Error"], swarm_info.get("WaitsFor")) == ("active", machine.is_manager, "", None),
+               f"{machine.name} says {swarm_info}")
 
 
 def check_tasks(swarm):
@@ -742,18 +742,18 @@ def check_tasks(swarm):
 def check_machine(machine, tasks, web, names):
     running = {found["Id"] for found in machine.must("GET", "/containers/json")
                if found["Labels"].get("com.docker.swarm.service.name") in ("web", "probe")}
-    wanted = {task["Status"]["ContainerStatus"]["ContainerID"] for task in tasks}
-    expect(running == wanted, f"{machine.name}: orphan containers {running - wanted}, missing {wanted - running}")
+    desired = {task["Status"]["ContainerStatus"]["ContainerID"] for task in tasks}
+    expect(running == desired, f"{machine.name}: orphan containers {running - desired}, missing {desired - running}")
     processes = machine.processes(r"^\S*init .*(exec httpd|exec sleep 999999)")
-    expect(len(processes) == len(wanted), f"{machine.name}: {len(processes)} processes for {len(wanted)} tasks")
+    expect(len(processes) == len(desired), f"{machine.name}: {len(processes)} processes for {len(desired)} tasks")
     page = "edition " + web["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"][0].split("=")[1]
-    answers = [machine.page(10) for _ in range(2 * len(names))]
-    expect(set(answers) == {page}, f"{machine.name}: the mesh answers {answers}, not {page}")
+    responses = [machine.page(10) for _ in range(2 * len(names))]
+    expect(set(responses) == {page}, f"{machine.name}: the mesh answers {responses}, not {page}")
     probe = next(task for task in tasks if task["ServiceID"] != web["ID"])["Status"]["ContainerStatus"]["ContainerID"]
-    said = machine.execute(probe, "nslookup -type=a tasks.web. ; for to in web " + " ".join(names) + "; do timeout 8 wget -q -O - http://$to/; done")
-    resolved = set(re.findall(r"Address: +([\d.]+)\s", said))
+    output = machine.execute(probe, "nslookup -type=a tasks.web. ; for to in web " + " ".join(names) + "; do timeout 8 wget -q -O - http://$to/; done")
+    resolved = set(re.findall(r"Address: +([\d.]+)\s", output))
     expect(resolved == names, f"{machine.name}: DNS has {resolved}, not {names}")
-    expect(said.count(page) == len(names) + 1, f"{machine.name}: not all tasks answer on the overlay")
+    expect(output.count(page) == len(names) + 1, f"{machine.name}: not all tasks answer on the overlay")
 
 
 def check_doctor(swarm, fault, suspects):
@@ -762,13 +762,13 @@ def check_doctor(swarm, fault, suspects):
         _, complaint = recover(swarm, swarm.options.timeout - LONG, [check_managers, check_nodes])
         expect(not complaint, complaint)
     well = next((manager for manager in swarm.managers() if manager not in suspects), swarm.managers()[0])
-    asked = [well, *(suspects if fault != "pause" else [])]
+    queried = [well, *(suspects if fault != "pause" else [])]
     with concurrent.futures.ThreadPoolExecutor(6) as pool:
-        answers = list(pool.map(Machine.doctor, asked))
-    everything, names = sum(answers, []), {machine.name for machine in suspects if fault in NAMED}
-    say(f"    doctor: {[found['What'][:150] for found in answers[0]]}")
-    told = [f"{found['What']} > {found['Cure']}" for found in (everything if fault in ("wrong-clock", "clone") else answers[0]) if found["Object"]["Name"] in names]
-    expect(fault not in NAMED or any(re.search(NAMED[fault], text) for text in told), f"doctor does not name it: {everything}")
+        responses = list(pool.map(Machine.doctor, queried))
+    everything, names = sum(responses, []), {machine.name for machine in suspects if fault in NAMED}
+    say(f"    doctor: {[found['What'][:150] for found in responses[0]]}")
+    reports = [f"{found['What']} > {found['Cure']}" for found in (everything if fault in ("wrong-clock", "clone") else responses[0]) if found["Object"]["Name"] in names]
+    expect(fault not in NAMED or any(re.search(NAMED[fault], text) for text in reports), f"doctor does not name it: {everything}")
     # The scheduled job has no second try, so any earlier fault may have failed its last run.
     blamed = [found for found in everything if "--force-new-cluster" in found["Cure"] or not (found["Follows"] or found["Object"]["Name"] in names | {"minutely"})]
     expect(not blamed, f"doctor blames something else: {blamed}")
@@ -851,12 +851,12 @@ def check_copies(copies):
 
 
 def check_elections(rounds):
-    for each in rounds:
-        before, after = each["terms"]
+    for outcome in rounds:
+        before, after = outcome["terms"]
         if not before:
-            yield "the leader's term could not be read", each
-        elif each["minority"] and after != before:
-            yield "an election while only a minority was disturbed", each
+            yield "the leader's term could not be read", outcome
+        elif outcome["minority"] and after != before:
+            yield "an election while only a minority was disturbed", outcome
 
 
 def job_runs(history):
@@ -927,13 +927,13 @@ def change_role(swarm, clients, nemesis, options):
     chance, leader, managers = nemesis.chance, swarm.leader(), swarm.managers()
     subject = chance.choice(swarm.machines if len(managers) > 1 else nemesis.others(leader))
     role, victim, delay = "worker" if subject.is_manager else "manager", chance.choice([subject, subject, leader]), chance.uniform(0, 1.3) ** 2
-    asked = chance.choice([manager for manager in managers if manager is not subject])
+    coordinator = chance.choice([manager for manager in managers if manager is not subject])
     title = f"{subject.name} becomes a {role} (of {len(managers)} managers, {leader.name} leads); {victim.name} killed after {delay:.2f} s"
     start, term, path = now(), leader.term(), f"/nodes/{subject.node}"
-    node = asked.must("GET", path)
+    node = coordinator.must("GET", path)
     with concurrent.futures.ThreadPoolExecutor(1) as pool:
-        command = pool.submit(asked.call, "POST", f"{path}/update?version={node['Version']['Index']}", {**node["Spec"], "Role": role})
-        while not command.done() and not ((seen := asked.call("GET", path)).outcome == OK and seen.body["Spec"]["Role"] == role):
+        command = pool.submit(coordinator.call, "POST", f"{path}/update?version={node['Version']['Index']}", {**node["Spec"], "Role": role})
+        while not command.done() and not ((seen := coordinator.call("GET", path)).outcome == OK and seen.body["Spec"]["Role"] == role):
             time.sleep(0.01)
         time.sleep(delay)
         victim.daemon("start")
@@ -959,15 +959,15 @@ def summarise(swarm, clients, rounds):
         check_register(history), check_configs(history, [config[0] for config in copies[0]]), check_copies(copies), check_elections(rounds))
     for kind, evidence in found:
         violations[kind].append(evidence)
-    whole = [each for each in rounds if not each["complaint"]]
-    times = [max(each["recovery"].values()) for each in whole] or [0]
-    return {"rounds": len(rounds), "rounds_survived": len(whole), "rounds_of_a_minority": sum(each["minority"] for each in rounds),
-            "faults": collections.Counter(name for each in rounds for name in each["faults"]),
-            "faults_survived": sum(len(each["faults"]) for each in whole),
+    whole = [outcome for outcome in rounds if not outcome["complaint"]]
+    times = [max(outcome["recovery"].values()) for outcome in whole] or [0]
+    return {"rounds": len(rounds), "rounds_survived": len(whole), "rounds_of_a_minority": sum(outcome["minority"] for outcome in rounds),
+            "faults": collections.Counter(name for outcome in rounds for name in outcome["faults"]),
+            "faults_survived": sum(len(outcome["faults"]) for outcome in whole),
             "recovery_seconds": {"median": statistics.median(times), "slowest": max(times)},
             "operations": dict(sorted(collections.Counter(f"{entry['kind']} {entry['outcome']}" for entry in history).items())),
             "scheduled_job": job_runs(history),
-            "not_whole": [f"{each['title']}: {each['complaint']}" for each in rounds if each["complaint"]],
+            "not_whole": [f"{outcome['title']}: {outcome['complaint']}" for outcome in rounds if outcome["complaint"]],
             "violations": {kind: {"count": len(cases), "first": cases[:3]} for kind, cases in violations.items()}}
 
 
@@ -1014,7 +1014,7 @@ def main():
         say("the swarm is whole; the clients start")
         clients.start()
         nemesis, end = Nemesis(swarm, random.Random(options.seed)), now() + 60 * options.minutes
-        while now() < end and sum(len(each["faults"]) for each in rounds) < (options.role_changes or options.count) and not interrupted.is_set():
+        while now() < end and sum(len(outcome["faults"]) for outcome in rounds) < (options.role_changes or options.count) and not interrupted.is_set():
             rounds.append((change_role if options.role_changes else play_round)(swarm, clients, nemesis, options))
             if rounds[-1]["complaint"] and recover(swarm, options.timeout)[1]:
                 say("the swarm stays broken; no more faults")

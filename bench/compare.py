@@ -118,7 +118,7 @@ class Engine:
             os.killpg(running.pid, signal.SIGKILL)
             (out, err), code = running.communicate(), f"none within {TIMEOUT_SECONDS} s"
         lines = [f"exit code {code}"] if code else []
-        return lines + comparable(self, out) + ["stderr: " + each for each in comparable(self, err)]
+        return lines + comparable(self, out) + ["stderr: " + line for line in comparable(self, err)]
 
 
 def comparable(engine, output):
@@ -152,9 +152,9 @@ def ordered(text):
 def steady(value):
     if isinstance(value, dict):
         if options.record or options.replay:
-            value = {name: each for name, each in value.items() if name not in OF_THE_HOST}
-        return {name: "SOME NUMBER" if name in VARYING_NUMBERS and type(each) is int else sorted(each or []) if name in SETS else steady(each) for name, each in value.items()}
-    return [steady(each) for each in value] if isinstance(value, list) else value
+            value = {name: child for name, child in value.items() if name not in OF_THE_HOST}
+        return {name: "SOME NUMBER" if name in VARYING_NUMBERS and type(child) is int else sorted(child or []) if name in SETS else steady(child) for name, child in value.items()}
+    return [steady(child) for child in value] if isinstance(value, list) else value
 
 
 def commands(path):
@@ -181,21 +181,21 @@ def record(path, docker):
     """Writes each command after "$ ", and below it the lines of its answer after "|"."""
     with open(recording(path), "w", encoding="utf-8") as file:
         for _, line in commands(path):
-            print("$ " + line, *("|" + each for each in docker.run(line)), sep="\n", file=file, flush=True)
+            print("$ " + line, *("|" + output_line for output_line in docker.run(line)), sep="\n", file=file, flush=True)
 
 
 def recorded(path):
     """Docker's answer to each command of a file, in their order."""
-    asked, answers = [], []
+    requests, responses = [], []
     for line in open(recording(path), encoding="utf-8").read().splitlines():
         if line.startswith("$ "):
-            asked.append(line[2:])
-            answers.append([])
+            requests.append(line[2:])
+            responses.append([])
         else:
-            answers[-1].append(line[1:])
-    if asked != [line for _, line in commands(path)]:
+            responses[-1].append(line[1:])
+    if requests != [line for _, line in commands(path)]:
         sys.exit(f"{path} has other commands than {recording(path)}: record it again with --record")
-    return iter(answers)
+    return iter(responses)
 
 
 class Explained:
@@ -207,7 +207,7 @@ class Explained:
         self.cases = []
 
     def covers(self, command, line):
-        return any(asked.search(command) and any(each.fullmatch(line) for each in lines) for asked, lines in self.cases)
+        return any(case_name.search(command) and any(output_line.fullmatch(line) for output_line in lines) for case_name, lines in self.cases)
 
 
 def explanations():
@@ -233,25 +233,25 @@ def differences(docker, panal):
 
 def compare(path, engines, explained, totals):
     name = os.path.basename(path)
-    answers = recorded(path) if options.replay else None
+    responses = recorded(path) if options.replay else None
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
         for number, line in commands(path):
-            docker, panal = (next(answers), engines[0].run(line)) if answers else pool.map(lambda engine: engine.run(line), engines)
+            docker, panal = (next(responses), engines[0].run(line)) if responses else pool.map(lambda engine: engine.run(line), engines)
             totals["commands"] += line.count("docker ") > 0
             found = differences(docker, panal)
             if options.verbose:
-                print(f"{name}:{number}  {line}", *("      " + each for each in docker), sep="\n", flush=True)
+                print(f"{name}:{number}  {line}", *("      " + output_line for output_line in docker), sep="\n", flush=True)
             unexplained = []
-            for each in found:
-                reason = next((reason for reason in explained if reason.covers(line, each)), None)
+            for difference in found:
+                reason = next((reason for reason in explained if reason.covers(line, difference)), None)
                 if reason:
                     reason.seen += 1
                 else:
-                    unexplained.append(each)
+                    unexplained.append(difference)
             totals["explained"] += bool(found) and not unexplained
             if unexplained:
                 totals["unexplained"] += 1
-                print(f"{name}:{number}  {line}", *("    " + each for each in unexplained), "", sep="\n", flush=True)
+                print(f"{name}:{number}  {line}", *("    " + difference for difference in unexplained), "", sep="\n", flush=True)
 
 
 def root_archive():
@@ -285,9 +285,9 @@ def main():
         # Debian's compose is too old for these commands.
         paths.remove(os.path.join(HERE, "compose.txt"))
     if options.only:
-        wanted = options.only.split(",")
-        paths = [path for path in paths if os.path.basename(path)[:-4] in wanted]
-        if len(paths) < len(wanted):
+        desired = options.only.split(",")
+        paths = [path for path in paths if os.path.basename(path)[:-4] in desired]
+        if len(paths) < len(desired):
             sys.exit(f"not all of these are files of commands: {options.only}")
     totals = {"commands": 0, "explained": 0, "unexplained": 0}
     with tempfile.TemporaryDirectory(prefix="compare-") as work:

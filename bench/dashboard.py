@@ -146,7 +146,7 @@ def shares(processes):
     time.sleep(10)
     before = [processor_seconds(process) for process in processes]
     time.sleep(chosen.seconds)
-    return [100 * (processor_seconds(process) - former) / chosen.seconds for process, former in zip(processes, before)]
+    return [100 * (processor_seconds(process) - previous) / chosen.seconds for process, previous in zip(processes, before)]
 
 
 def cost(swarm, browser):
@@ -196,19 +196,19 @@ def faults(swarm, browser):
 
 def main():
     steps = {step.__name__: step for step in (load, change, cost, slow, faults)}
-    wanted = [steps.get(name) or options.error(f"no step is called {name}") for name in chosen.steps.split(",") if name]
-    each = chosen.tasks // chosen.services
+    desired = [steps.get(name) or options.error(f"no step is called {name}") for name in chosen.steps.split(",") if name]
+    replicas = chosen.tasks // chosen.services
     swarm = Swarm("panal-dashboard", panal)
     try:
         swarm.form()
         swarm.drain()
         Nodes(swarm, chosen.nodes, ["-Xmx300m", "-XX:TieredStopAtLevel=1"]).await_all(120)
         with ThreadPoolExecutor(8) as clients:
-            list(clients.map(lambda i: create(swarm.managers[0], f"stack{i // 10}_service{i % 10}", each), range(chosen.services)))
-        until("all tasks run", lambda: time.sleep(1) or running(swarm.managers[0]) == each * chosen.services)
-        say(f"{chosen.services} services with {each * chosen.services} tasks on {chosen.nodes} nodes")
+            list(clients.map(lambda i: create(swarm.managers[0], f"stack{i // 10}_service{i % 10}", replicas), range(chosen.services)))
+        until("all tasks run", lambda: time.sleep(1) or running(swarm.managers[0]) == replicas * chosen.services)
+        say(f"{chosen.services} services with {replicas * chosen.services} tasks on {chosen.nodes} nodes")
         with contextlib.closing(Browser()) as browser:
-            for step in wanted:
+            for step in desired:
                 step(swarm, browser)
                 say(f"  (load average {os.getloadavg()[0]:.1f})")
     except (OSError, RuntimeError, http.client.HTTPException) as failure:

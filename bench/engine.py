@@ -54,7 +54,7 @@ class Engine:
     def processor_seconds(self):
         found = subprocess.run(["pgrep", "-f", self.daemon.place], capture_output=True, text=True).stdout.split()
         ticks = (open(f"/proc/{process}/stat").read().rsplit(")", 1)[1].split()[11:15] for process in found)
-        return sum(int(each) for fields in ticks for each in fields) / os.sysconf("SC_CLK_TCK")
+        return sum(int(stat) for fields in ticks for stat in fields) / os.sysconf("SC_CLK_TCK")
 
 
 def timed(work):
@@ -158,14 +158,14 @@ def compare(what, sides, measure):
 
 def main():
     cases = {"pull": pull, "run": run_container, "commit": commit, "backend": backend, "registry": registry}
-    wanted = [cases.get(name) or options.error(f"no case is called {name}") for name in chosen.only.split(",")]
+    desired = [cases.get(name) or options.error(f"no case is called {name}") for name in chosen.only.split(",")]
     with contextlib.ExitStack() as cleanup:
         engines = []
         for name, command in (("panal", panal), ("dockerd", dockerd)):
             engines.append(engine := Engine(name, command))
             cleanup.callback(engine.swarm.close)
             engine.start()
-        for case in wanted:
+        for case in desired:
             case(engines)
 
 

@@ -82,10 +82,10 @@ def docker(*words, via=None, **more):
 def processes(name, of):
     root = f"upperdir={os.path.realpath(options.storage_path)}/machines/{name}/"
     found = []
-    for each in os.listdir("/proc"):
+    for pid in os.listdir("/proc"):
         try:
-            if each.isdigit() and of in open(f"/proc/{each}/cmdline").read() and root in open(f"/proc/{each}/mountinfo").read():
-                found.append(int(each))
+            if pid.isdigit() and of in open(f"/proc/{pid}/cmdline").read() and root in open(f"/proc/{pid}/mountinfo").read():
+                found.append(int(pid))
         except OSError:
             continue
     return found
@@ -152,15 +152,15 @@ class Load:
         task = tasks(CALLER, workers[1])[0]
         vip = json.loads(docker("service", "inspect", "--format", "{{json .Endpoint.VirtualIPs}}", SERVICE))
         network = docker("network", "inspect", "--format", "{{.Id}}", NETWORK)
-        self.vip = next(each["Addr"].split("/")[0] for each in vip if each["NetworkID"] == network)
+        self.vip = next(virtual_ip["Addr"].split("/")[0] for virtual_ip in vip if virtual_ip["NetworkID"] == network)
         self.caller = f"/run/panal/netns/{task}"
         self.within = ["nsenter", f"--net=/proc/{inits[workers[1]]}/root{self.caller}"]
         self.ended, self.gone, self.counts = False, False, {}
-        self.threads = [threading.Thread(target=self.ask, args=each) for each in (
+        self.threads = [threading.Thread(target=self.ask, args=arguments) for arguments in (
             ("mesh", ["curl"], f"http://{address[workers[0]]}:{PORT}/"),
             ("vip", [*self.within, "curl"], f"http://{self.vip}/"))]
-        for each in self.threads:
-            each.start()
+        for thread in self.threads:
+            thread.start()
 
     def ask(self, way, curl, url):
         while not self.ended:
@@ -168,19 +168,19 @@ class Load:
                 self.gone = True  # its node was down for so long that it was replaced
                 return
             done = subprocess.run([*curl, "-sf", "-o", "/dev/null", "--max-time", "2", url], stderr=subprocess.DEVNULL)
-            asked, failed = self.counts.get(way, (0, 0))
-            self.counts[way] = asked + 1, failed + (done.returncode != 0)
+            sent, failed = self.counts.get(way, (0, 0))
+            self.counts[way] = sent + 1, failed + (done.returncode != 0)
             time.sleep(0.05)
 
     def lap(self):
         before, self.counts = self.counts, {}
-        said = ", ".join(f"{way} {failed} of {asked} failed" for way, (asked, failed) in sorted(before.items()))
-        return said + (", until its client was replaced" if self.gone else "")
+        summary = ", ".join(f"{way} {failed} of {sent} failed" for way, (sent, failed) in sorted(before.items()))
+        return summary + (", until its client was replaced" if self.gone else "")
 
     def end(self):
         self.ended = True
-        for each in self.threads:
-            each.join()
+        for thread in self.threads:
+            thread.join()
 
 
 def breakages(load):
@@ -215,7 +215,7 @@ def breakages(load):
         load.lap()
         begin = time.monotonic()
         namespace(worker, path, script) if path else inside(worker, script)
-        seen = [each for each in doctor("--node", worker)[0]]
+        seen = [finding for finding in doctor("--node", worker)[0]]
         reported = lambda: inside(worker, f"tail -n +{log + 1} /var/log/panal.log | grep 'network repaired' || true")
         try:
             until("reported", reported, LIMIT)
@@ -231,18 +231,18 @@ def breakages(load):
 def restart(load):
     worker = workers[0]
     pinged = re.search(r"(\d+\.\d+\.\d+\.\d+)/", namespace(worker, f"/run/panal/netns/{tasks(SERVICE, worker)[0]}", "ip -4 -br addr | grep -v '^lo' | head -1")).group(1)
-    pings = [subprocess.Popen([*load.within, sys.executable, "-c", PING, each, "1200"],
-                              stdout=subprocess.PIPE, text=True) for each in (pinged, load.vip)]
+    pings = [subprocess.Popen([*load.within, sys.executable, "-c", PING, address, "1200"],
+                              stdout=subprocess.PIPE, text=True) for address in (pinged, load.vip)]
     load.lap()
     for _ in range(2):
         time.sleep(2)
         killed = daemon(worker)
-        for each in killed:
-            os.kill(each, 9)
+        for pid in killed:
+            os.kill(pid, 9)
         until("another daemon", lambda: daemon(worker) and daemon(worker) != killed)
     for ping, what in zip(pings, ("task", "virtual address")):
-        asked, answered = ping.communicate()[0].split()
-        (row if asked == answered else fail)("restart", f"ping of a {what}", f"{answered} of {asked} answered", load.lap())
+        sent, answered = ping.communicate()[0].split()
+        (row if sent == answered else fail)("restart", f"ping of a {what}", f"{answered} of {sent} answered", load.lap())
 
 
 # What a task has of each service: cables are for the ingress network, the overlay, the way out.
@@ -267,7 +267,7 @@ def kernel(name):
 def wanted(name):
     """The same, of the tasks that are wanted there."""
     services = [line.rsplit(".", 1)[0] for line in docker("node", "ps", "--filter", "desired-state=running", "--format", "{{.Name}}", name).splitlines()]
-    return {"namespace": len(services), "plan": len(services), "cable": sum(CABLES.get(each, 9) for each in services), "overlay": 2, "mount": mounts * len(services)}
+    return {"namespace": len(services), "plan": len(services), "cable": sum(CABLES.get(service, 9) for service in services), "overlay": 2, "mount": mounts * len(services)}
 
 
 def kill(load):
@@ -281,8 +281,8 @@ def kill(load):
         docker("service", "scale", "-d", f"faults-churn={random.choice((2, 6, 10, 14))}", via=random.choice(managers), check=False)
         time.sleep(random.random() * 2)
         for name in [random.choice(workers)] + ([random.choice(managers)] if round_ % 4 == 3 else []):
-            for each in daemon(name):
-                os.kill(each, 9)
+            for pid in daemon(name):
+                os.kill(pid, 9)
         if round_ % 5 == 4:
             docker("service", "update", "-d", "--force", "faults-churn", check=False)
     lost = load.lap()
@@ -352,7 +352,7 @@ def mtu(load):
         fill = "for each in /usr/share/nginx/html /var/www/html; do [ ! -d $each ] || head -c 20000000 /dev/zero > $each/big; done"
         inside(workers[0], f"docker exec {container} sh -c '{fill}'")
         attached = json.loads(docker("inspect", "--format", "{{json .NetworksAttachments}}", task))
-        own = next(each["Addresses"][0].split("/")[0] for each in attached if each["Network"]["Spec"]["Name"] == NETWORK)
+        own = next(attachment["Addresses"][0].split("/")[0] for attachment in attached if attachment["Network"]["Spec"]["Name"] == NETWORK)
         begin = time.monotonic()
         done = subprocess.run([*load.within, "curl", "-sf", "--max-time", "20", "-o", "/dev/null",
                                "-w", "%{size_download}", f"http://{own}/big"], capture_output=True, text=True)
@@ -380,12 +380,12 @@ try:
     create(CALLER, len(machines), "--replicas-max-per-node", "1", image, "sleep", "100000")
     load = Load()
     print("| case | what | result | requests meanwhile |\n| --- | --- | --- | --- |")
-    for each in options.only.split(","):
-        globals()[each](load)
+    for scenario in options.only.split(","):
+        globals()[scenario](load)
 finally:
     if load:
         load.end()
-    for each in (SERVICE, CALLER, "faults-churn"):
-        docker("service", "rm", each, check=False)
+    for scenario in (SERVICE, CALLER, "faults-churn"):
+        docker("service", "rm", scenario, check=False)
     until("the network is gone", lambda: docker("network", "rm", NETWORK, check=False) == NETWORK or NETWORK not in docker("network", "ls", "--format", "{{.Name}}").split())
 sys.exit(1 if failures else 0)

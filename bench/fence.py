@@ -143,7 +143,7 @@ def one_round(number, faults):
         for name, fault in faults.items():
             struck[name] = time.clock_gettime(time.CLOCK_BOOTTIME)
             strike(name, fault, cures)
-        until("all successors write", lambda: all(any(line[1] == MANAGER for line in lines) for each in services for lines in slots(each)))
+        until("all successors write", lambda: all(any(line[1] == MANAGER for line in lines) for service in services for lines in slots(service)))
     until("all nodes are back", lambda: set(panal("node", "ls", "--format", "{{.Status}}").split()) == {"Ready"})
     panal("service", "rm", *services)
     for service in services:
@@ -168,8 +168,8 @@ try:
     run("mount", "-o", "loop", f"{place}/image", f"{place}/shared")
     machine("create", "--cidr", options.cidr, MANAGER, *WORKERS)
     addresses = {name: machine("ip", name) for name in [MANAGER, *WORKERS]}
-    for each in addresses:
-        prepare(each)
+    for address in addresses:
+        prepare(address)
     panal("swarm", "init", "--advertise-addr", addresses[MANAGER])
     machine("ssh", MANAGER, "docker pull -q busybox")
     token = panal("swarm", "join-token", "-q", "worker")

@@ -190,7 +190,7 @@ class Client:
             task, node = docker("service", "ps", "--no-trunc", "--filter", "desired-state=running", "--format", "{{.ID}} {{.Node}}", CALLER).split()
             vips = json.loads(docker("service", "inspect", "--format", "{{json .Endpoint.VirtualIPs}}", SERVICE))
             network = docker("network", "inspect", "--format", "{{.Id}}", NETWORK)
-            vip = next(each["Addr"].split("/")[0] for each in vips if each["NetworkID"] == network)
+            vip = next(virtual_ip["Addr"].split("/")[0] for virtual_ip in vips if virtual_ip["NetworkID"] == network)
             sandbox = f"{pid_of(node)}/root/run/panal/netns/{task}"
             words = ["nsenter", f"--net={sandbox}", *asking(vip)]
         else:
@@ -199,10 +199,10 @@ class Client:
 
     def end(self):
         self.process.send_signal(signal.SIGINT)
-        said = self.process.communicate()[0]
-        requests = int(re.search(r"(\d+) requests in", said).group(1))
-        errors = dict(re.findall(r"(connect|read|write|timeout) (\d+)", said))
-        errors["status"] = (re.search(r"Non-2xx or 3xx responses: (\d+)", said) or [0, "0"])[1]
+        output = self.process.communicate()[0]
+        requests = int(re.search(r"(\d+) requests in", output).group(1))
+        errors = dict(re.findall(r"(connect|read|write|timeout) (\d+)", output))
+        errors["status"] = (re.search(r"Non-2xx or 3xx responses: (\d+)", output) or [0, "0"])[1]
         return self.way, requests, {what: int(count) for what, count in errors.items() if int(count)}
 
 
@@ -210,11 +210,11 @@ def processes(name, of):
     """Processes of a machine, as the host counts them."""
     root = f"upperdir={os.path.realpath(options.storage_path)}/machines/{name}/"
     found = []
-    for each in os.listdir("/proc"):
+    for pid in os.listdir("/proc"):
         try:
-            words = open(f"/proc/{each}/cmdline").read() if each.isdigit() else ""
-            if of in words and root in open(f"/proc/{each}/mountinfo").read():
-                found.append(int(each))
+            words = open(f"/proc/{pid}/cmdline").read() if pid.isdigit() else ""
+            if of in words and root in open(f"/proc/{pid}/mountinfo").read():
+                found.append(int(pid))
         except OSError:
             continue
     return found
@@ -259,19 +259,19 @@ def drain():
 
 
 def kill_leader():
-    former = leader()
-    other = next(name for name in managers if name != former)
-    for process in processes(former, "io.panal.program.Main"):
+    previous = leader()
+    other = next(name for name in managers if name != previous)
+    for process in processes(previous, "io.panal.program.Main"):
         os.kill(process, signal.SIGKILL)
     until("another leads", lambda: docker("node", "ls", via=other, check=False))
     docker("service", "update", "-d", "--env-add", f"STEP={time.time()}", SERVICE, via=other)
     until("the update is over", lambda: "completed" == docker("service", "inspect", "--format", "{{.UpdateStatus.State}}", SERVICE, via=other))
-    until("it is back", lambda: docker("node", "ls", "--format", "{{.Status}}", via=former, check=False).split().count("Ready") == len(machines))
+    until("it is back", lambda: docker("node", "ls", "--format", "{{.Status}}", via=previous, check=False).split().count("Ready") == len(machines))
 
 
 def containers():
-    return {name: [docker("inspect", "--format", "{{.Id}} {{.State.Pid}}", each, via=name)
-                   for each in sorted(docker("ps", "-q", "--filter", f"label=com.docker.swarm.service.name={SERVICE}", via=name).split())] for name in machines}
+    return {name: [docker("inspect", "--format", "{{.Id}} {{.State.Pid}}", container_id, via=name)
+                   for container_id in sorted(docker("ps", "-q", "--filter", f"label=com.docker.swarm.service.name={SERVICE}", via=name).split())] for name in machines}
 
 
 def program_of(name):
@@ -280,13 +280,13 @@ def program_of(name):
 
 
 def upgrade():
-    before, former = containers(), program_of(machines[0])
+    before, previous = containers(), program_of(machines[0])
     program = os.path.realpath(f"{ROOT}/program/target/panal")
-    if program == former:
+    if program == previous:
         sys.exit("the lab runs this program already: create it with the former release")
     # Only one machine sees the mount; its first process starts the launcher again.
-    install = f"""printf '#!/bin/sh\\nexec {program}/panal "$@"\\n' >/root/next && chmod +x /root/next && mount --bind /root/next {former}/panal"""
-    for wanted, command in ((program, install), (former, f"umount {former}/panal")):
+    install = f"""printf '#!/bin/sh\\nexec {program}/panal "$@"\\n' >/root/next && chmod +x /root/next && mount --bind /root/next {previous}/panal"""
+    for desired, command in ((program, install), (previous, f"umount {previous}/panal")):
         leading = leader()
         for name in sorted(machines, key=lambda name: (name not in managers, name == leading)):
             daemon = os.path.basename(pid_of(name))
@@ -294,7 +294,7 @@ def upgrade():
             os.kill(int(daemon), signal.SIGTERM)
             until("the daemon ends", lambda: not os.path.exists(f"/proc/{daemon}"))
             until("it is back", lambda: "active" == docker("info", "--format", "{{.Swarm.LocalNodeState}}", via=name, check=False))
-            if program_of(name) != wanted:
+            if program_of(name) != desired:
                 sys.exit(f"{name} runs {program_of(name)}")
             # Both releases must work together.
             count = 1 if f"{CALLER} 2/2" in docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}") else 2
@@ -312,8 +312,8 @@ def tried(case, deed, ways):
     time.sleep(max(2.0, options.seconds - (time.monotonic() - begin)))
     for client in clients:
         way, requests, errors = client.end()
-        told = ", ".join(f"{what} {count}" for what, count in errors.items())
-        print(f"| {case} | {way} | {requests} | {sum(errors.values())} | {told} |", flush=True)
+        summary = ", ".join(f"{what} {count}" for what, count in errors.items())
+        print(f"| {case} | {way} | {requests} | {sum(errors.values())} | {summary} |", flush=True)
 
 
 DEEDS = {"start-first": update, "stop-first": update, "rollback": rollback, "scale-down": scale_down, "drain": drain, "leader": kill_leader,

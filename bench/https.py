@@ -71,9 +71,9 @@ def wrk(node, port, *words, host="web.test"):
 
 
 def counted(load):
-    said = load.communicate()[0]
-    failed = sum(int(number) for number in re.findall(r"(?:connect|read|write|timeout|responses:) (\d+)", said))
-    return int(re.search(r"(\d+) requests in", said)[1]), failed
+    output = load.communicate()[0]
+    failed = sum(int(number) for number in re.findall(r"(?:connect|read|write|timeout|responses:) (\d+)", output))
+    return int(re.search(r"(\d+) requests in", output)[1]), failed
 
 
 def usage(node, pattern):
@@ -196,9 +196,9 @@ def events():
         until(lambda: all(status(node, "more.test") == "200" for node in NODES))
         run(f"{PROGRAM}/panal", "route", "renew", "web.test", env=reach(NODES[0]))
         for node in NODES:
-            former = machine("ssh", node, "pgrep -o -x java")
-            machine("ssh", node, f"kill {former}")
-            until(lambda: machine("ssh", node, "pgrep -o -x java || :") not in ("", former), 1)
+            previous = machine("ssh", node, "pgrep -o -x java")
+            machine("ssh", node, f"kill {previous}")
+            until(lambda: machine("ssh", node, "pgrep -o -x java || :") not in ("", previous), 1)
             until(lambda: subprocess.run(["docker", "node", "ls"], env=reach(NODES[0]), capture_output=True).returncode == 0, 1)
     finally:
         for load in loads:
@@ -228,9 +228,9 @@ def routes():
         engine.request("POST", "/services/create", json.dumps({
             "Name": f"s{number}", "Labels": {"io.panal.https": f"s{number}.test:80"}, "Mode": {"Replicated": {"Replicas": 0}},
             "TaskTemplate": {"ContainerSpec": {"Image": "web"}}}), {"Content-Type": "application/json"})
-        answer = engine.getresponse()
-        assert answer.status == 201, answer.read()
-        answer.read()
+        response = engine.getresponse()
+        assert response.status == 201, response.read()
+        response.read()
     until(lambda: all(status(node, f"s{options.routes - 1}.test") == "503" for node in NODES))
     print(f"{options.routes} services with a route each: {time.time() - began:.0f} s; HAProxy {usage(NODES[-1], PROXIES['Panal'][1])[1]:.0f} MB", flush=True)
     print("a new route among them:", delays("many"), flush=True)

@@ -41,11 +41,11 @@ class FailingSwarm(Swarm):
 
     def until_written(self, managers, limit=150):
         """Sends each manager a new write every 100 ms, and takes the first answer."""
-        answers, done = [], threading.Event()
+        responses, done = [], threading.Event()
 
         def ask(manager):
             try:
-                answers.append(self.write(manager))
+                responses.append(self.write(manager))
                 done.set()
             except (OSError, RuntimeError, http.client.HTTPException):
                 pass
@@ -55,9 +55,9 @@ class FailingSwarm(Swarm):
             for manager in managers:
                 threading.Thread(target=ask, args=(manager,), daemon=True).start()
             done.wait(0.1)
-        if not answers:
+        if not responses:
             raise RuntimeError(f"no write for {limit} s")
-        return answers[0]
+        return responses[0]
 
     def round(self, case):
         leader = self.leader()

@@ -56,12 +56,12 @@ try:
     for name in "large", "small":
         until(f"test $({docker} service logs --tail 10 {name} | wc -l) = 20")
     for _ in range(80):
-        for name, each in times.items():
+        for name, samples in times.items():
             began = time.monotonic()
             run(f"{docker} service logs --tail 10 {name}")
-            each.append(1000 * (time.monotonic() - began))
-    medians = {name: statistics.median(each[30:]) for name, each in times.items()}
-    print(*(f"{name}: {each:.1f} ms ({each / medians['none']:.2f})" for name, each in medians.items()), sep="\n")
+            samples.append(1000 * (time.monotonic() - began))
+    medians = {name: statistics.median(samples[30:]) for name, samples in times.items()}
+    print(*(f"{name}: {median:.1f} ms ({median / medians['none']:.2f})" for name, median in medians.items()), sep="\n")
 finally:
     subprocess.run(f"{machine} rm -f -y a >/dev/null", shell=True)
     shutil.rmtree(work, ignore_errors=True)

@@ -23,10 +23,10 @@ def call(path, method, target, body=None, timeout=30):
     connection = Unix(path, timeout)
     try:
         connection.request(method, API + target, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
-        answer = connection.getresponse()
-        text = answer.read()
-        if answer.status >= 300:
-            raise RuntimeError(f"{method} {target}: {answer.status} {text.decode()}")
+        response = connection.getresponse()
+        text = response.read()
+        if response.status >= 300:
+            raise RuntimeError(f"{method} {target}: {response.status} {text.decode()}")
         return json.loads(text) if text[:1] in (b"{", b"[", b'"') else text
     finally:
         connection.close()
@@ -105,15 +105,15 @@ class Swarm:
 
     def leader(self):
         """By what each manager says: they agree."""
-        said = {self.said_leader(manager) for manager in self.managers}
-        return said.pop() if len(said) == 1 else None
+        reported_leaders = {self.said_leader(manager) for manager in self.managers}
+        return reported_leaders.pop() if len(reported_leaders) == 1 else None
 
     def said_leader(self, manager):
         nodes = call(manager.socket, "GET", '/nodes?filters={"role":["manager"]}')
         if len(nodes) == 3 and all(node["Status"]["State"] == "ready" and node["ManagerStatus"]["Reachability"] == "reachable" for node in nodes):
             for node in nodes:
                 if node["ManagerStatus"].get("Leader"):
-                    return next(each for each in self.managers if node["ManagerStatus"]["Addr"].startswith(each.address + ":"))
+                    return next(candidate for candidate in self.managers if node["ManagerStatus"]["Addr"].startswith(candidate.address + ":"))
         raise RuntimeError("not whole")
 
     def await_whole(self):
@@ -128,10 +128,10 @@ class Swarm:
     def kill_all(self):
         """Kills the processes in the swarm's own namespaces, and returns how many there were."""
         names = [self.name, *(manager.netns for manager in self.managers)]
-        ids = [int(each) for name in names for each in subprocess.run(["ip", "netns", "pids", name], capture_output=True).stdout.split()]
-        for each in ids:
+        ids = [int(pid) for name in names for pid in subprocess.run(["ip", "netns", "pids", name], capture_output=True).stdout.split()]
+        for service_id in ids:
             with contextlib.suppress(ProcessLookupError):
-                os.kill(each, signal.SIGKILL)
+                os.kill(service_id, signal.SIGKILL)
         return len(ids)
 
     def close(self):
@@ -190,7 +190,7 @@ def processor_seconds(process):
 
 
 def running(manager):
-    return sum(each["ServiceStatus"]["RunningTasks"] for each in call(manager.socket, "GET", "/services?status=true"))
+    return sum(service["ServiceStatus"]["RunningTasks"] for service in call(manager.socket, "GET", "/services?status=true"))
 
 
 def dockerd(manager):

@@ -47,10 +47,10 @@ def download(manager, target):
     """Reads an answer without parsing it, and returns its size."""
     connection = Unix(manager.socket, chosen.timeout)
     connection.request("GET", API + target)
-    answer = connection.getresponse()
-    if answer.status != 200:
-        raise RuntimeError(f"{target}: {answer.status} {answer.read()}")
-    return sum(map(len, iter(lambda: answer.read(1 << 20), b"")))
+    response = connection.getresponse()
+    if response.status != 200:
+        raise RuntimeError(f"{target}: {response.status} {response.read()}")
+    return sum(map(len, iter(lambda: response.read(1 << 20), b"")))
 
 
 def create(manager, name, replicas, number=None):
@@ -74,15 +74,15 @@ def write(manager):
 
 
 def start_tasks(swarm, nodes):
-    leader, each = swarm.leader(), chosen.tasks // chosen.services
+    leader, replicas = swarm.leader(), chosen.tasks // chosen.services
     if chosen.networks:
         create_networks(leader)
     processes = [leader.process, *(other.process for other in swarm.managers if other != leader), nodes.process]
     before, begin = [processor_seconds(process) for process in processes], time.monotonic()
     clients = ThreadPoolExecutor(16)
-    requests = [clients.submit(create, leader, f"service-{i}", each, i) for i in range(chosen.services)]
+    requests = [clients.submit(create, leader, f"service-{i}", replicas, i) for i in range(chosen.services)]
     try:
-        while (count := running(leader)) < each * chosen.services:
+        while (count := running(leader)) < replicas * chosen.services:
             took = time.monotonic() - begin
             print(f"  {took:4.0f} s: {count:,} tasks run, {nodes.connected:,} nodes are connected", file=sys.stderr, flush=True)
             for request in filter(lambda request: request.done(), requests):
@@ -95,7 +95,7 @@ def start_tasks(swarm, nodes):
     took = time.monotonic() - begin
     say(f"{count:,} tasks of {chosen.services:,} services run after {took:.0f} s, {count / took:,.0f} a second; {nodes.ended} sessions ended")
     say("processor seconds: leader {:.0f}, followers {:.0f} and {:.0f}, nodes {:.0f}".format(
-        *(processor_seconds(process) - former for process, former in zip(processes, before))))
+        *(processor_seconds(process) - previous for process, previous in zip(processes, before))))
 
 
 def lists(swarm, nodes):
@@ -119,16 +119,16 @@ def snapshot(swarm, nodes):
     def written():
         return set(glob.glob(f"{swarm.work}/*/data/**/sm/snapshot.*.md5", recursive=True))
 
-    leader, former, begin, writes = swarm.leader(), written(), time.monotonic(), []
+    leader, previous, begin, writes = swarm.leader(), written(), time.monotonic(), []
     interval(1)
     write(leader)
     interval(10_000)
-    while len(written() - former) < len(swarm.managers):
+    while len(written() - previous) < len(swarm.managers):
         if time.monotonic() - begin > chosen.timeout:
             raise RuntimeError("not all managers wrote a snapshot")
         writes.append(timed(lambda: write(leader)))
         time.sleep(0.2)
-    size = max(os.path.getsize(name.removesuffix(".md5")) for name in written() - former)
+    size = max(os.path.getsize(name.removesuffix(".md5")) for name in written() - previous)
     say(f"three snapshots of {size / 1e6:,.0f} MB: {time.monotonic() - begin:.0f} s; slowest of {len(writes)} writes meanwhile {max(writes, default=0):.2f} s")
 
 
@@ -154,14 +154,14 @@ def join(swarm, nodes):
     fresh.start()
     swarm.managers.append(fresh)
     until("the daemon answers", lambda: call(fresh.socket, "GET", "/_ping"))
-    wanted, begin = running(living), time.monotonic()
+    desired, begin = running(living), time.monotonic()
     try:
         call(fresh.socket, "POST", "/swarm/join", {"ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": fresh.address, "Availability": "drain",
             "RemoteAddrs": [living.address + ":2377"], "JoinToken": token})
     except RuntimeError as late:
         if "continue in the background" not in str(late):
             raise
-    until("the new manager knows all tasks", lambda: running(fresh) >= wanted, chosen.timeout)
+    until("the new manager knows all tasks", lambda: running(fresh) >= desired, chosen.timeout)
     say(f"a new manager has the state after {time.monotonic() - begin:.0f} s")
 
 
@@ -177,7 +177,7 @@ def silence(swarm, nodes):
 
 def main():
     steps = {step.__name__: step for step in (lists, snapshot, leader, join, silence)}
-    wanted = [steps.get(name) or options.error(f"no step is called {name}") for name in chosen.steps.split(",") if name]
+    desired = [steps.get(name) or options.error(f"no step is called {name}") for name in chosen.steps.split(",") if name]
     os.environ["PANAL_DAEMON_HEAP"] = chosen.heap
     swarm = Swarm("panal-million", panal, chosen.keep_log)
     try:
@@ -185,7 +185,7 @@ def main():
         swarm.drain()
         nodes = Nodes(swarm, chosen.nodes, ["-Xms3g", "-Xmx3g", "-Xmn400m", "-XX:+UseTransparentHugePages"])
         say(f"{chosen.nodes:,} nodes joined in {nodes.await_all(chosen.timeout):.0f} s")
-        for step in (start_tasks, *wanted):
+        for step in (start_tasks, *desired):
             step(swarm, nodes)
     except (OSError, RuntimeError, http.client.HTTPException) as failure:
         sys.exit(f"failed: {failure}")

@@ -86,10 +86,10 @@ class Socket(http.client.HTTPConnection):
 
     def call(self, method, path, body=None):
         self.request(method, path, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
-        answer = self.getresponse()
-        text = answer.read()
-        if answer.status >= 300:
-            raise RuntimeError(f"{method} {path}: {answer.status} {text.decode()}")
+        response = self.getresponse()
+        text = response.read()
+        if response.status >= 300:
+            raise RuntimeError(f"{method} {path}: {response.status} {text.decode()}")
         return json.loads(text) if text[:1] in (b"{", b"[") else text
 
 
@@ -105,10 +105,10 @@ class Node:
 
     def daemon(self):
         upper = f"upperdir={os.path.realpath(options.storage_path)}/machines/{self.name}/"
-        for each in filter(str.isdigit, os.listdir("/proc")):
+        for pid in filter(str.isdigit, os.listdir("/proc")):
             try:
-                if "io.panal.program.Main" in open(f"/proc/{each}/cmdline").read() and upper in open(f"/proc/{each}/mountinfo").read():
-                    return each
+                if "io.panal.program.Main" in open(f"/proc/{pid}/cmdline").read() and upper in open(f"/proc/{pid}/mountinfo").read():
+                    return pid
             except OSError:
                 continue
         sys.exit(f"no daemon of {self.name}")
@@ -203,28 +203,28 @@ def services():
         docker("service", "create", "-d", "--name", CALLER, "--network", NAME, "--network", SEALED, "--mode", "global", image, "sleep", "1000000")
         docker("service", "create", "-d", "--name", ALONE, "--network", SINGLE, "--endpoint-mode", "dnsrr", "--constraint",
                f"node.hostname=={nodes[-2].name}", image, "sleep", "1000000")
-    wanted = {f"{WEB} 1/1", f"{PLAIN} 1/1", f"{ALONE} 1/1", f"{CALLER} {len(nodes)}/{len(nodes)}"}
-    until("the services run", lambda: wanted <= set(docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}").splitlines()))
+    desired = {f"{WEB} 1/1", f"{PLAIN} 1/1", f"{ALONE} 1/1", f"{CALLER} {len(nodes)}/{len(nodes)}"}
+    until("the services run", lambda: desired <= set(docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}").splitlines()))
 
 
 def tasks(service):
     """The running tasks of a service by the names of their nodes."""
     api = Socket(nodes[0].socket)
-    names = {each["ID"]: each["Description"]["Hostname"] for each in api.call("GET", "/v1.41/nodes")}
+    names = {node["ID"]: node["Description"]["Hostname"] for node in api.call("GET", "/v1.41/nodes")}
     filters = json.dumps({"service": [service], "desired-state": ["running"]}).replace('"', "%22").replace(" ", "")
-    return {names[each["NodeID"]]: each for each in api.call("GET", f"/v1.41/tasks?filters={filters}")}
+    return {names[candidate["NodeID"]]: candidate for candidate in api.call("GET", f"/v1.41/tasks?filters={filters}")}
 
 
 def attached(task, network):
-    return next(each["Addresses"][0].split("/")[0] for each in task["NetworksAttachments"] if each["Network"]["Spec"]["Name"] == network)
+    return next(attachment["Addresses"][0].split("/")[0] for attachment in task["NetworksAttachments"] if attachment["Network"]["Spec"]["Name"] == network)
 
 
 def virtual(service, of=NAME):
     api = Socket(nodes[0].socket)
     network = api.call("GET", f"/v1.41/networks/{of}")["Id"]
-    for each in api.call("GET", f"/v1.41/services/{service}")["Endpoint"]["VirtualIPs"]:
-        if each["NetworkID"] == network:
-            return each["Addr"].split("/")[0]
+    for virtual_ip in api.call("GET", f"/v1.41/services/{service}")["Endpoint"]["VirtualIPs"]:
+        if virtual_ip["NetworkID"] == network:
+            return virtual_ip["Addr"].split("/")[0]
 
 
 def outside(number):
@@ -247,19 +247,19 @@ Path = collections.namedtuple("Path", "name client http bytes baseline")
 
 
 def wrk(path, *more):
-    said = run(*enter(path.client, "wrk", "-t1", "-c32", f"-d{options.seconds}s", *more, f"http://{path.http}/"))
-    errors = re.search(r"Socket errors: (.*)", said)
-    if errors or "Non-2xx" in said:
+    output = run(*enter(path.client, "wrk", "-t1", "-c32", f"-d{options.seconds}s", *more, f"http://{path.http}/"))
+    errors = re.search(r"Socket errors: (.*)", output)
+    if errors or "Non-2xx" in output:
         told(f"{path.name}: {errors[1] if errors else 'other answers than 200'}")
-    return float(re.search(r"Requests/sec:\s+([\d.]+)", said)[1])
+    return float(re.search(r"Requests/sec:\s+([\d.]+)", output)[1])
 
 
 def gigabits(path):
     host, port = path.bytes.split(":")
-    said = json.loads(run(*enter(path.client, "iperf3", "-J", "-c", host, "-p", port, "-t", str(options.seconds)), check=False))
-    if "error" in said:
-        sys.exit(f"{path.name}: iperf3: {said['error']}")
-    return said["end"]["sum_received"]["bits_per_second"] / 1e9
+    output = json.loads(run(*enter(path.client, "iperf3", "-J", "-c", host, "-p", port, "-t", str(options.seconds)), check=False))
+    if "error" in output:
+        sys.exit(f"{path.name}: iperf3: {output['error']}")
+    return output["end"]["sum_received"]["bits_per_second"] / 1e9
 
 
 def proxies(node, target, work):
@@ -318,7 +318,7 @@ def measure_paths(work):
     print(f"\n{options.rounds} rounds of {options.seconds} s each, medians of the rounds and of their ratios; load {before} to {load()}\n")
     print("| way | requests/s, kept | new connections/s | Gbit/s | of its direct way | limit | met |\n|---|---|---|---|---|---|---|")
     for way in ways:
-        middle = [statistics.median(each) for each in zip(*results[way.name])]
+        middle = [statistics.median(samples) for samples in zip(*results[way.name])]
         ratios = [against(way.name, way.baseline, what) for what in range(3)]
         limit = LIMITS.get(way.name)
         met = "" if limit is None else ", ".join("yes" if ratio >= limit else "**no**" for ratio in ratios)
@@ -379,23 +379,23 @@ class Watch(threading.Thread):
     def first(self, namespace, begin, kind, part):
         """When a kernel told of an element with these bytes that was added, or removed."""
         for when, message in self.heard[namespace]:
-            if when >= begin and any(part in each for each in self.elements(kind, message)):
+            if when >= begin and any(part in element for element in self.elements(kind, message)):
                 return when
         return None
 
     @staticmethod
-    def elements(wanted, messages):
+    def elements(desired, messages):
         """Those of a kind, of what was told at once."""
         at = 0
         while at + 16 <= len(messages):
             length, kind = struct.unpack_from("=IH", messages, at)
-            if kind == wanted:
+            if kind == desired:
                 yield messages[at:at + length]
             at += max(16, length + 3 & ~3)
 
     def clear(self):
-        for each in self.heard.values():
-            each.clear()
+        for events in self.heard.values():
+            events.clear()
 
 
 def measure_changes():
@@ -407,7 +407,7 @@ def measure_changes():
     watch.start()
 
     def arrived(namespaces, begin, part, kind=ADDED):
-        times = until("all kernels hold the change", lambda: (lambda found: found if None not in found else None)([watch.first(each, begin, kind, part) for each in namespaces]), 30)
+        times = until("all kernels hold the change", lambda: (lambda found: found if None not in found else None)([watch.first(namespace, begin, kind, part) for namespace in namespaces]), 30)
         watch.clear()
         return sorted((when - begin) * 1000 for when in times)
 
@@ -435,7 +435,7 @@ def measure_changes():
     print(f"\n{options.changes} changes of each kind among {there:,} services, from the request until the kernel has it, ms; {len(nodes)} nodes; load {load()}\n")
     print("| change | five of the nodes, p50 | p95 | all six, p50 | p95 | limit, five nodes at p95 | met |\n|---|---|---|---|---|---|---|")
     for what, times in (("a new service's virtual address, in a task of each node", made), ("a published port of a service that runs, on each node", moved)):
-        five, six = [sorted(each[index] for each in times) for index in (4, 5)]
+        five, six = [sorted(sample[index] for sample in times) for index in (4, 5)]
         p95 = percentile(five, 95)
         print(f"| {what} | {percentile(five, 50):.0f} | {p95:.0f} | {percentile(six, 50):.0f} | {percentile(six, 95):.0f} | 100 | {'yes' if p95 < 100 else '**no**'} |")
     print(f"\nThe API had answered the creation after {percentile(sorted(answered), 50):.0f} ms, p95 {percentile(sorted(answered), 95):.0f}.", flush=True)
@@ -454,7 +454,7 @@ def empty(name, image):
 
 
 def question(number, name):
-    labels = b"".join(bytes([len(each)]) + each.encode() for each in name.split("."))
+    labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
     return struct.pack(">HHHHHH", number, 0x100, 1, 0, 0, 0) + labels + b"\0" + struct.pack(">HH", 1, 1)
 
 
@@ -472,10 +472,10 @@ def ask(name, count):
         words = question(number & 0xFFFF, name)
         now = time.perf_counter()
         asking.send(words)
-        answer = asking.recv(512)
+        response = asking.recv(512)
         times.append((time.perf_counter() - now) * 1e6)
-        if answer[:2] != words[:2] or struct.unpack_from(">H", answer, 6)[0] == 0:
-            raise ValueError(f"no answer to {name}: {answer}")
+        if response[:2] != words[:2] or struct.unpack_from(">H", response, 6)[0] == 0:
+            raise ValueError(f"no answer to {name}: {response}")
     return sorted(times), count / (time.perf_counter() - begin)
 
 
@@ -490,13 +490,13 @@ def flood(name, seconds):
         poll.register(one, select.EPOLLIN)
         asking[one.fileno()] = one
         one.send(words)
-    begin, answers = time.perf_counter(), 0
+    begin, responses = time.perf_counter(), 0
     while time.perf_counter() < begin + seconds:
         for number, _ in poll.poll(1):
             asking[number].recv(512)
-            answers += 1
+            responses += 1
             asking[number].send(words)
-    return answers / (time.perf_counter() - begin)
+    return responses / (time.perf_counter() - begin)
 
 
 def measure_names():
@@ -531,7 +531,7 @@ def connects(ways, count):
             # By a reset: no connection waits for its end, whatever their number.
             one.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
             one.close()
-    return [sorted(each) for each in times]
+    return [sorted(samples) for samples in times]
 
 
 def together(work, things, threads=8):
@@ -546,9 +546,9 @@ def together(work, things, threads=8):
 
     with concurrent.futures.ThreadPoolExecutor(threads) as pool:
         done = 0
-        for each in pool.map(one, things):
-            done += each
-            if each and done % 1000 == 0:
+        for outcome in pool.map(one, things):
+            done += outcome
+            if outcome and done % 1000 == 0:
                 told(f"{done} after {time.monotonic() - begin:.0f} s")
     return done, time.monotonic() - begin
 
@@ -576,7 +576,7 @@ def measure_table():
     begin = time.monotonic()
     until("the kernel holds all of them", lambda: held(caller) >= before + made, 120)
     reached = time.monotonic() - begin
-    many, one, many_direct, one_direct = [percentile(each, 50) for each in inside(caller, connects, ways, 3000)]
+    many, one, many_direct, one_direct = [percentile(samples, 50) for samples in inside(caller, connects, ways, 3000)]
     print(f"\n{made:,} services (no tasks, a virtual address each) made through the API in {took:.0f} s, the last in the task's kernel {reached:.1f} s after; load {load()}\n")
     print(f"| connecting in turns, p50 us | {held(caller):,} services in the table | {held(alone)} | ratio | limit | met |\n|---|---|---|---|---|---|")
     print(f"| virtual address | {many:.0f} | {one:.0f} | {many / one:.2f} | 1.1 | {'yes' if many / one <= 1.1 else '**no**'} |")
@@ -598,7 +598,7 @@ def measure_endpoints():
 
     def running(service):
         filters = json.dumps({"service": [service], "desired-state": ["running"]}).replace('"', "%22").replace(" ", "")
-        return [each for each in api.call("GET", f"/v1.41/tasks?filters={filters}") if each["Status"]["State"] == "running"]
+        return [candidate for candidate in api.call("GET", f"/v1.41/tasks?filters={filters}") if candidate["Status"]["State"] == "running"]
 
     begin = time.monotonic()
     if MANY in docker("service", "ls", "--format", "{{.Name}}").split():
@@ -623,7 +623,7 @@ def measure_endpoints():
         task = until("the last task runs", lambda: running(name))[0]
         runs = time.monotonic()
         mac = b"\x02\x42" + socket.inet_aton(attached(task, FULL))
-        times = until("all kernels know it", lambda: (lambda found: found if None not in found else None)([watch.first(each, begin, NEIGHBOUR, mac) for each in places]))
+        times = until("all kernels know it", lambda: (lambda found: found if None not in found else None)([watch.first(place, begin, NEIGHBOUR, mac) for place in places]))
         known.append((max(times) - begin) * 1000)
         joined.append((max(runs, *times) - begin) * 1000)
     watch.over = True

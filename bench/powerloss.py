@@ -63,10 +63,10 @@ class Socket(http.client.HTTPConnection):
 def first_process(name):
     """Of a machine, as this host numbers it; zero when it is off."""
     upper = f"upperdir={os.path.realpath(options.storage_path)}/machines/{name}/"
-    for each in filter(str.isdigit, os.listdir("/proc")):
+    for pid in filter(str.isdigit, os.listdir("/proc")):
         try:
-            if "io.panal.program.Main\0daemon" in open(f"/proc/{each}/cmdline").read() and upper in open(f"/proc/{each}/mountinfo").read():
-                return int(re.search(r"PPid:\s+(\d+)", open(f"/proc/{each}/status").read()).group(1))
+            if "io.panal.program.Main\0daemon" in open(f"/proc/{pid}/cmdline").read() and upper in open(f"/proc/{pid}/mountinfo").read():
+                return int(re.search(r"PPid:\s+(\d+)", open(f"/proc/{pid}/status").read()).group(1))
         except OSError:
             continue
     return 0
@@ -84,9 +84,9 @@ def call(via, method, path, body=None):
     connection = Socket(f"/proc/{inits[via]}/root/run/panal/docker.sock")
     try:
         connection.request(method, path, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
-        answer = connection.getresponse()
-        text = answer.read()
-        return json.loads(text or b"null") if answer.status < 300 else None
+        response = connection.getresponse()
+        text = response.read()
+        return json.loads(text or b"null") if response.status < 300 else None
     except (OSError, http.client.HTTPException):
         return None
     finally:
@@ -95,8 +95,8 @@ def call(via, method, path, body=None):
 
 def ask(path, without=None):
     for name in managers:
-        if name != without and inits[name] and (answer := call(name, "GET", path)) is not None:
-            return answer
+        if name != without and inits[name] and (response := call(name, "GET", path)) is not None:
+            return response
     return None
 
 
@@ -156,7 +156,7 @@ def lose_power(name):
         nonlocal noticed
         if noticed is None and any(node["Description"]["Hostname"] == name and node["Status"]["State"] == "down" for node in nodes(name)):
             noticed = time.monotonic() - begin
-        return noticed is not None and len([each for each in running(name) if each != name]) >= REPLICAS
+        return noticed is not None and len([hostname for hostname in running(name) if hostname != name]) >= REPLICAS
 
     until("the tasks run elsewhere", replaced)
     took = time.monotonic() - begin
@@ -244,10 +244,10 @@ def busy():
         stays_well("busy", options.seconds)
         told("busy", f"{len(running())} of 100 containers run, load {open('/proc/loadavg').read().split()[0]}")
     finally:
-        for each in computing:
-            each.kill()
-        for each in computing:
-            each.wait()
+        for process in computing:
+            process.kill()
+        for process in computing:
+            process.wait()
         remove()
 
 
@@ -261,6 +261,6 @@ until("the swarm is whole", is_whole)
 remove()
 for case in options.only.split(","):
     {"worker": lambda: losses("worker", most_tasks), "leader": lambda: losses("leader", leader), "pause": pause, "loss": loss, "busy": busy}[case]()
-for each in failures:
-    print(f"NOT AS PROMISED {each}")
+for failure in failures:
+    print(f"NOT AS PROMISED {failure}")
 sys.exit(1 if failures else 0)

@@ -71,13 +71,13 @@ def ctr(options, *confinement):
         def start(name, size):
             names = [f"{name}-{i}" for i in range(size)]
             with ThreadPoolExecutor(8) as pool:
-                list(pool.map(lambda each: services.run(*command, "run", "-d", "--null-io", *confinement, services.IMAGE, each, "sleep", "100000", preexec_fn=enter), names))
+                list(pool.map(lambda container: services.run(*command, "run", "-d", "--null-io", *confinement, services.IMAGE, container, "sleep", "100000", preexec_fn=enter), names))
             return names
 
         def remove(names):
             with ThreadPoolExecutor(8) as pool:
-                list(pool.map(lambda each: subprocess.run([*command, "task", "rm", "-f", each], capture_output=True), names))
-                list(pool.map(lambda each: services.run(*command, "container", "rm", each), names))
+                list(pool.map(lambda container: subprocess.run([*command, "task", "rm", "-f", container], capture_output=True), names))
+                list(pool.map(lambda container: services.run(*command, "container", "rm", container), names))
 
         try:
             services.wait_for("containerd", lambda: subprocess.run([*command, "version"], capture_output=True).returncode == 0)

@@ -132,8 +132,8 @@ def load():
         tasks, now = int(replicas("shop").split("/")[0]), time.time() - began
         points.append((now, sum(count for at, seconds, count in plan if at <= now < at + seconds), tasks))
         time.sleep(0.3)
-    said = "".join(each.communicate()[0] for each in loads)
-    total = lambda pattern: sum(map(int, re.findall(pattern, said)))
+    output = "".join(load.communicate()[0] for load in loads)
+    total = lambda pattern: sum(map(int, re.findall(pattern, output)))
     print("tenfold load: 10 tasks ran after %.1f s; %d of %d requests failed" % (
         next(now for now, _, tasks in points if tasks >= 10) - 15, total(r"(?:connect|read|write|timeout|responses:) (\d+)"), total(r"(\d+) requests in")))
     print(machine("ssh", NODES[0], "panal service why shop"), flush=True)
@@ -143,7 +143,7 @@ def load():
 
 def draw(points):
     def path(column, unit):
-        steps = [point for former, point in zip([None, *points], points) if not former or former[column] != point[column]]
+        steps = [point for previous, point in zip([None, *points], points) if not previous or previous[column] != point[column]]
         return "M50 240" + "".join(f"H{50 + 6 * point[0]:.0f}V{240 - 20 * point[column] / unit:.0f}" for point in steps) + "H710"
 
     with open(options.chart, "w") as chart:
@@ -159,7 +159,7 @@ def draw(points):
 def rounds():
     create("nap", "min=0 max=1 idle=1s")
     until(lambda: all(ask(node, "nap") == "200" for node in NODES))
-    answers, kills = [], 0
+    responses, kills = [], 0
     with concurrent.futures.ThreadPoolExecutor() as pool:
         for number in range(options.rounds):
             until(lambda: replicas("nap").endswith("/0"))
@@ -169,9 +169,9 @@ def rounds():
                 leader = re.search(r"(\S+)=Leader", docker("node ls --format {{.Hostname}}={{.ManagerStatus}}"))[1]
                 machine("ssh", leader, "pkill -9 -f [i]o.panal.program.Main")
                 kills += 1
-            answers += pool.map(lambda node: ask(node, "nap"), NODES)
-    failed = [answer for answer in answers if answer != "200"]
-    print(f"{options.rounds} rounds with {kills} killed leaders: {len(failed)} of {len(answers)} requests failed", *failed, flush=True)
+            responses += pool.map(lambda node: ask(node, "nap"), NODES)
+    failed = [response for response in responses if response != "200"]
+    print(f"{options.rounds} rounds with {kills} killed leaders: {len(failed)} of {len(responses)} requests failed", *failed, flush=True)
 
 
 def sleepers():
@@ -181,7 +181,7 @@ def sleepers():
         time.sleep(20)
         before = ticks()
         time.sleep(60)
-        return ", ".join("%.2f" % (100 * (after - former) / os.sysconf("SC_CLK_TCK") / 60) for former, after in zip(before, ticks()))
+        return ", ".join("%.2f" % (100 * (after - previous) / os.sysconf("SC_CLK_TCK") / 60) for previous, after in zip(before, ticks()))
 
     create("s0", "min=0 max=3 requests=20", "--replicas 0")
     print("% of a core for each manager's daemon and HAProxy, with few sleepers:", percent(), flush=True)

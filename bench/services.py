@@ -34,10 +34,10 @@ class Engine:
 
     def call(self, method, path, body=None):
         self.connection.request(method, path, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
-        answer = self.connection.getresponse()
-        text = answer.read()
-        if answer.status >= 300:
-            raise RuntimeError(f"{method} {path}: {answer.status} {text.decode()}")
+        response = self.connection.getresponse()
+        text = response.read()
+        if response.status >= 300:
+            raise RuntimeError(f"{method} {path}: {response.status} {text.decode()}")
         return json.loads(text) if text[:1] in (b"{", b"[", b'"') else text
 
     def until_running(self, service, count, limit=300):

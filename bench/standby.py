@@ -161,12 +161,12 @@ class Writer(threading.Thread):
     @staticmethod
     def exchange(connection, kind, body):
         connection.sendall(kind + struct.pack("!I", len(body) + 4) + body)
-        said = b""
-        while not said.endswith(b"Z\0\0\0\5I"):
+        output = b""
+        while not output.endswith(b"Z\0\0\0\5I"):
             if not (part := connection.recv(4096)):
                 raise ConnectionResetError
-            said += part
-        return said
+            output += part
+        return output
 
 
 def cut_power(node):
@@ -249,8 +249,8 @@ def suffer(name, fault, goal, writer):
         sys.exit("two PostgreSQL servers have run at once")
     recovery = "it ran on" if restarted == started else f"{time.time() - time.monotonic() + resumed - float(restarted):.1f} of them in PostgreSQL's start"
     print(f"| {name}: seconds without a commit | {gap:.1f}; {recovery} | {goal} |")
-    wanted = f"at most {options.interval} s and a round" if fault in (cut_power, kill_disk) else "0"
-    print(f"| {name}: rows lost | {len(missing)}, of {max(missing, default=0) - min(missing, default=0):.0f} s | {wanted} |", flush=True)
+    desired = f"at most {options.interval} s and a round" if fault in (cut_power, kill_disk) else "0"
+    print(f"| {name}: rows lost | {len(missing)}, of {max(missing, default=0) - min(missing, default=0):.0f} s | {desired} |", flush=True)
     if len(ask(SUMS).split()) != 1:
         sys.exit("pgbench's sums differ")
     run("pg_amcheck", "--install-missing", "--heapallindexed", "postgres")

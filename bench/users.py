@@ -32,13 +32,13 @@ def swarm(network):
 
 
 try:
-    former, present = swarm(156), swarm(157)
+    previous, present = swarm(156), swarm(157)
     run(f"{PROGRAM}/panal -H unix://{present} user add ana --deploy s7 | docker context import ana -")
     for number in range(999):
         call(present, "POST", f"/panal/users/u{number}/create",
              {"Rights": {"Deploy": [f"s{number % 200}"], "Tasks": 100}, "Key": {"Fingerprint": f"{number:064x}", "ExpiresAt": "2100-01-01T00:00:00Z"}})
     clients = {"deployer": "docker -c ana", "administrator by TLS": f"DOCKER_CERT_PATH={work}/156/machines/b docker --tlsverify -H 192.168.156.101:2376",
-               "administrator at the socket": f"docker -H unix://{former}"}
+               "administrator at the socket": f"docker -H unix://{previous}"}
     for command in ["service ls", "service update -d --env-add N=$$ s7_web0"]:
         times = {name: [] for name in clients}
         for _ in range(100):
@@ -46,8 +46,8 @@ try:
                 began = time.monotonic()
                 run(f"{client} {command}")
                 times[name].append(1000 * (time.monotonic() - began))
-        medians = {name: statistics.median(each[30:]) for name, each in times.items()}
-        print(command, *(f"{name}: {each:.1f} ms ({medians['deployer'] / each:.2f})" for name, each in medians.items()), sep="\n  ", flush=True)
+        medians = {name: statistics.median(samples[30:]) for name, samples in times.items()}
+        print(command, *(f"{name}: {median:.1f} ms ({medians['deployer'] / median:.2f})" for name, median in medians.items()), sep="\n  ", flush=True)
 finally:
     for network, launcher in BUILDS.items():
         subprocess.run(f"{launcher} machine -s {work}/{network} rm -f -y a b c >/dev/null", shell=True)

@@ -124,12 +124,12 @@ class Prober(threading.Thread):
                 question = struct.pack("!I", len(hello) + 4) + hello
                 while not self.is_over:
                     connection.sendall(question)
-                    said = b""
-                    while not said.endswith(b"Z\0\0\0\5I"):
+                    output = b""
+                    while not output.endswith(b"Z\0\0\0\5I"):
                         part = connection.recv(4096)
                         if not part:
                             raise ConnectionResetError
-                        said += part
+                        output += part
                     self.answers.append(time.monotonic())
                     question = b"Q" + struct.pack("!I", 13) + b"select 1\0"
                     time.sleep(0.005)
@@ -299,8 +299,8 @@ def measure(kind, address):
 
 
 print("| file system | medians | Panal | beside | ratio | wanted |\n|---|---|---|---|---|---|", flush=True)
-for each in options.file_systems.split(","):
-    with swarm(each) as first:
-        told(f"{each}: the swarm is there")
-        for line in itertools.chain(measure_idle(each, first), measure(each, first)):
+for file_system in options.file_systems.split(","):
+    with swarm(file_system) as first:
+        told(f"{file_system}: the swarm is there")
+        for line in itertools.chain(measure_idle(file_system, first), measure(file_system, first)):
             print(line, flush=True)

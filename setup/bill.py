@@ -74,20 +74,20 @@ def main(built, archives):
     bill, jars = of_maven(), sorted((built / "lib").glob("*.jar"))
     program, components = bill["metadata"]["component"], bill["components"]
     # The plugin only warns if it cannot read the dependencies.
-    files = {"-".join([each["name"], *re.findall(r"classifier=([^&]+)", each["purl"])]) + ".jar" for each in [program, *components]}
+    files = {"-".join([component["name"], *re.findall(r"classifier=([^&]+)", component["purl"])]) + ".jar" for component in [program, *components]}
     if missing := {jar.name for jar in jars} - files:
         sys.exit(f"bill: Maven's list lacks {' '.join(sorted(missing))} of {built}/lib: run ./panal build, then try again")
     program["name"] = "panal"
-    needs = next(each for each in bill["dependencies"] if each["ref"] == program["bom-ref"])["dependsOn"]
-    known = {each["purl"].partition("?")[0] for each in [program, *components]}
-    for each in [*inside_jars(jars), *of_page(built), *map(runtime_in, archives)]:
-        if each["type"] == "platform" or each["purl"].partition("?")[0] not in known:
-            known.add(each["purl"].partition("?")[0])
-            components.append(each)
-            needs.append(each["bom-ref"])
+    needs = next(dependency for dependency in bill["dependencies"] if dependency["ref"] == program["bom-ref"])["dependsOn"]
+    known = {component["purl"].partition("?")[0] for component in [program, *components]}
+    for component in [*inside_jars(jars), *of_page(built), *map(runtime_in, archives)]:
+        if component["type"] == "platform" or component["purl"].partition("?")[0] not in known:
+            known.add(component["purl"].partition("?")[0])
+            components.append(component)
+            needs.append(component["bom-ref"])
     # They can name the mirrors of the host that builds.
-    for each in [program, *components]:
-        each.pop("externalReferences", None)
+    for component in [program, *components]:
+        component.pop("externalReferences", None)
     print(json.dumps(bill, indent=1))
 
 

@@ -34,8 +34,8 @@ def probe():
 
 def current():
     """PANAL_TEST_PACE replaces the measurement."""
-    if given := os.environ.get("PANAL_TEST_PACE"):
-        return float(given) if re.fullmatch(r"\d+(\.\d+)?", given) else sys.exit(f"PANAL_TEST_PACE must be a number, not {given!r}")
+    if configured := os.environ.get("PANAL_TEST_PACE"):
+        return float(configured) if re.fullmatch(r"\d+(\.\d+)?", configured) else sys.exit(f"PANAL_TEST_PACE must be a number, not {configured!r}")
     try:
         return probe() * float(CORRECTION.read_text())
     except (OSError, ValueError):

@@ -154,13 +154,13 @@ def choose(words, has_budget, suites, jobs):
 
 def touched_suites(suites, jobs):
     """The suites whose subject, tests, or tests' helpers have changed; that of the newest change first."""
-    sources = {name: [job.source(each) for job in jobs if job.suite == name for each in job.classes] for name in suites}
+    sources = {name: [job.source(test_class) for job in jobs if job.suite == name for test_class in job.classes] for name in suites}
     texts = {name: "".join((TREE / source).read_text() for source in sources[name]) for name in suites}
 
     def touches(path, name):
         is_helper = "/src/test/" in path and re.search(rf"\b{re.escape(pathlib.Path(path).stem)}\b", texts[name]) \
             and any(source.startswith(path.partition("/")[0] + "/") for source in sources[name])
-        is_covered = "/src/test/" not in path and any(fnmatch.fnmatchcase(changes.place(path) + "/", each + "/*") for each in suites[name].covers)
+        is_covered = "/src/test/" not in path and any(fnmatch.fnmatchcase(changes.place(path) + "/", pattern + "/*") for pattern in suites[name].covers)
         return path in sources[name] or is_helper or is_covered
 
     names = changes.rotated([name for name in suites if name not in USUAL])
@@ -209,8 +209,8 @@ def rounds(options, suites, whole, jobs, seconds_left):
 def foreseen(options, suites, whole, jobs):
     """The rounds if each takes its estimate."""
     found = []
-    for each in rounds(options, suites, whole, jobs, lambda: options.minutes * 60 - sum(pace.nominal(some) for _, some in found) * pace.current()):
-        found.append(each)
+    for planned_round in rounds(options, suites, whole, jobs, lambda: options.minutes * 60 - sum(pace.nominal(some) for _, some in found) * pace.current()):
+        found.append(planned_round)
     return found
 
 
@@ -285,13 +285,13 @@ class Process:
 
     def result(self, case):
         name = case.get("classname").partition("$")[0]
-        shown = simple(name) + "#" + re.sub(r"\(.*?\)", "", case.get("name"), count=1)
-        if "[" in shown and (label := re.search(r"^display-name: (?:.* > )?(.*)", case.findtext("system-out", ""), re.M)):
-            shown += " " + label[1][:100]
+        display_name = simple(name) + "#" + re.sub(r"\(.*?\)", "", case.get("name"), count=1)
+        if "[" in display_name and (label := re.search(r"^display-name: (?:.* > )?(.*)", case.findtext("system-out", ""), re.M)):
+            display_name += " " + label[1][:100]
         for tag, outcome in ("failure", "failed"), ("error", "failed"), ("skipped", "skipped"):
             if (found := case.find(tag)) is not None:
-                return Result(outcome, name, shown, (found.text or "").strip(), self.log)
-        return Result("passed", name, shown, "", self.log)
+                return Result(outcome, name, display_name, (found.text or "").strip(), self.log)
+        return Result("passed", name, display_name, "", self.log)
 
 
 def having(outcome, results):
@@ -304,23 +304,23 @@ def run(jobs, logs, properties, may_start=lambda job: True):
     Daemons in machines would starve tests with deadlines, so they start after these. Pure tests then fill their waits.
     """
     waiting, running = sorted(jobs, key=lambda job: (job.is_filler, job.slots, -job.seconds)), []
-    began = said = time.monotonic()
+    began = last_report = time.monotonic()
     try:
         while waiting or running:
-            while waiting and sum(each.job.slots for each in running) + waiting[0].slots <= pace.SLOTS:
+            while waiting and sum(process.job.slots for process in running) + waiting[0].slots <= pace.SLOTS:
                 if may_start(job := waiting.pop(0)):
                     running.append(Process(job, logs, properties))
             time.sleep(0.2)
-            for process in [each for each in running if each.has_ended()]:
+            for process in [process for process in running if process.has_ended()]:
                 running.remove(process)
-                results, said = process.results(), time.monotonic()
+                results, last_report = process.results(), time.monotonic()
                 failed, done = having("failed", results), len(jobs) - len(waiting) - len(running)
-                print(f"{duration(said - began):>6} {done:3} of {len(jobs)}  {'FAILED' if failed else 'ok':<7}{process.job.name:<42}{duration(process.seconds):>6}")
+                print(f"{duration(last_report - began):>6} {done:3} of {len(jobs)}  {'FAILED' if failed else 'ok':<7}{process.job.name:<42}{duration(process.seconds):>6}")
                 show_failures(failed, process.log)
                 yield process, results
-            if time.monotonic() - said > 60:
-                said = time.monotonic()
-                print(f"{duration(said - began):>6}  running: {', '.join(each.job.name for each in running)}")
+            if time.monotonic() - last_report > 60:
+                last_report = time.monotonic()
+                print(f"{duration(last_report - began):>6}  running: {', '.join(process.job.name for process in running)}")
     finally:
         for process in running:
             process.child.kill()
@@ -365,7 +365,7 @@ def summary(results, suites, whole, late):
     every = sum(results.values(), [])
     if left_out := [name for name in suites if name not in results and name not in whole]:
         yield f"Left out: {', '.join(left_out)}. ./test NAME runs one, ./test all runs all."
-    reasons = [(simple(each.type), re.sub(r"^.*Assumption failed: ", "", each.reason.partition("\n")[0])) for each in having("skipped", every)]
+    reasons = [(simple(result.type), re.sub(r"^.*Assumption failed: ", "", result.reason.partition("\n")[0])) for result in having("skipped", every)]
     for (name, reason), count in sorted(collections.Counter(reasons).items()):
         yield f"Skipped: {count} in {name}, because {reason}"
     for outcome, label in ("failed", "FAILED"), ("flaky", "FLAKE, passed only at its second try"):

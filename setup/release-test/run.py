@@ -214,11 +214,11 @@ def attempt(name, action, results):
 
 
 def selected(options):
-    wanted = set(checks.ALL) if "server" in options.names else set(options.names) - set(PARTS)
+    desired = set(checks.ALL) if "server" in options.names else set(options.names) - set(PARTS)
     for name, check in reversed(checks.ALL.items()):
-        if name in wanted and not options.again:
-            wanted.update(check.after)
-    return [name for name in checks.ALL if name in wanted]
+        if name in desired and not options.again:
+            desired.update(check.after)
+    return [name for name in checks.ALL if name in desired]
 
 
 def check_servers(options, results):

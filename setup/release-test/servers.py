@@ -38,22 +38,22 @@ def expect(holds, complaint):
         raise Failed(complaint)
 
 
-def same(found, wanted, what):
-    expect(found == wanted, f"{what}: {found!r} instead of {wanted!r}")
+def same(found, desired, what):
+    expect(found == desired, f"{what}: {found!r} instead of {desired!r}")
 
 
-def run(*words, fails=False, input="", shown=None, timeout=2 * TIMEOUT):
+def run(*words, fails=False, input="", description=None, timeout=2 * TIMEOUT):
     """Returns the command's output; with `fails`, it must fail, and its errors are returned too."""
     words, began = [str(word) for word in words], time.monotonic()
-    shown = shown or shlex.join(words)
+    description = description or shlex.join(words)
     try:
         done = subprocess.run(words, input=input, capture_output=True, text=True, errors="replace", timeout=timeout)
     except subprocess.TimeoutExpired as late:
-        raise Failed(f"{shown}: no end after {timeout} s") from late
-    said = (done.stdout + done.stderr).strip()
-    note(f"{shown}  [{done.returncode}, {time.monotonic() - began:.0f} s]\n{said[-6000:]}".strip())
-    expect(bool(done.returncode) == fails, f"{shown}: status {done.returncode}: {said[-1500:]}")
-    return said if fails else done.stdout.strip()
+        raise Failed(f"{description}: no end after {timeout} s") from late
+    output = (done.stdout + done.stderr).strip()
+    note(f"{description}  [{done.returncode}, {time.monotonic() - began:.0f} s]\n{output[-6000:]}".strip())
+    expect(bool(done.returncode) == fails, f"{description}: status {done.returncode}: {output[-1500:]}")
+    return output if fails else done.stdout.strip()
 
 
 def say(text):
@@ -128,7 +128,7 @@ class Server:
             # dpkg replaces files and changes none, so the programs can be hard links.
             run("sh", "-ec", """mkdir -p "$1/root"; cp "$0/made" "$1"; cd "$0/root"
                 for name in *; do case $name in usr | srv) ! cp -al "$name" "$1/root" || continue ;; esac; cp -a "$name" "$1/root"; done""",
-                DEBIAN / "server", self.place, shown=f"copy the files of {self.name}")
+                DEBIAN / "server", self.place, description=f"copy the files of {self.name}")
             (self.place / "root/etc/hostname").write_text(self.name + "\n")
             start(self.name, TREE / "setup/fresh.sh", "--boot", self.place, "sleep", "infinity", FRESH_NETWORK=self.network)
             self.connect()
@@ -181,7 +181,7 @@ class Server:
         """One connection carries all commands, and Panal's socket for this host's client."""
         eventually(lambda: run(*self.ssh, "-M", "-f", "-N", "-o", "ConnectTimeout=60", "-o", "StreamLocalBindUnlink=yes",
                                "-E", LOGS / "ssh.log", "-o", "ControlPersist=yes", "-L", f"/run/{self.name}.sock:/run/panal/docker.sock",
-                               shown=f"connect to {self.name}"))
+                               description=f"connect to {self.name}"))
         self.sh("systemctl is-system-running --wait || systemctl --failed")
 
     def reboot(self):
@@ -192,13 +192,13 @@ class Server:
         self.connect()
 
     def sh(self, script, **options):
-        return run(*self.ssh, f"set -e; export DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8; {script}", shown=f"{self.name}# {script}", **options)
+        return run(*self.ssh, f"set -e; export DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8; {script}", description=f"{self.name}# {script}", **options)
 
     def write(self, path, text):
         self.sh(f"mkdir -p {os.path.dirname(path)}; cat >{path}", input=text)
 
     def copy(self, file):
-        run("sh", "-c", f'"$@" "cat >{file.name}" <"$0"', file, *self.ssh, shown=f"copy {file.name} to {self.name}")
+        run("sh", "-c", f'"$@" "cat >{file.name}" <"$0"', file, *self.ssh, description=f"copy {file.name} to {self.name}")
 
     def save_journal(self):
         with contextlib.suppress(subprocess.TimeoutExpired), open(LOGS / f"{self.name}.journal", "w") as journal:
@@ -212,7 +212,7 @@ class Server:
 
     def docker(self, line, **options):
         """Asks this server's Panal. The client runs outside, where it starts fifty times faster."""
-        return run("docker", "-H", f"unix:///run/{self.name}.sock", *shlex.split(line), shown=f"{self.name}> docker {line}", **options)
+        return run("docker", "-H", f"unix:///run/{self.name}.sock", *shlex.split(line), description=f"{self.name}> docker {line}", **options)
 
     def panal(self, line):
         return self.sh(f"DOCKER_HOST=unix:///run/panal/docker.sock panal {line}")

@@ -78,7 +78,7 @@ def visit(server, port, name="shop.test"):
             if port == 443:
                 connection.sock = ssl.create_default_context(cafile=ROOT).wrap_socket(connection.sock, server_hostname=name)
             connection.request("GET", "/")
-            expect(b"nginx" in (answer := connection.getresponse()).read() and answer.status == 200, f"status {answer.status}")
+            expect(b"nginx" in (response := connection.getresponse()).read() and response.status == 200, f"status {response.status}")
     except OSError as failure:
         expect(False, f"{name}: {failure!r}")
 
@@ -106,8 +106,8 @@ def version_of(package):
     return run("dpkg-deb", "--field", package, "Version").partition("+")[0]
 
 
-def nodes(asked):
-    lines = asked.docker("node ls --format '{{.Hostname}},{{.Status}},{{.ManagerStatus}},{{.EngineVersion}}'", timeout=60)
+def nodes(manager):
+    lines = manager.docker("node ls --format '{{.Hostname}},{{.Status}},{{.ManagerStatus}},{{.EngineVersion}}'", timeout=60)
     return {name: rest for name, *rest in (line.split(",") for line in lines.splitlines())}
 
 
@@ -200,19 +200,19 @@ def wake(server):
     visit(server, 443, "blog.test")
 
 
-def check_refusals(asked):
+def check_refusals(manager):
     """What a node of the former release would pass over."""
     for line in ("service update -d --label-add io.panal.max-unavailable=1 shop_changing", "user update writer --max-cpus 2",
                  "service update -d --label-add io.panal.fence=true shop_db"):
-        said = asked.sh(f"panal {line}", fails=True)
-        expect("upgrade it first" in said, f"panal {line}: {said}")
+        output = manager.sh(f"panal {line}", fails=True)
+        expect("upgrade it first" in output, f"panal {line}: {output}")
 
 
 def check_wrong_labels(manager):
     """They are named and refused, and yet their services get new tasks."""
-    said = manager.panal("doctor || :")
+    output = manager.panal("doctor || :")
     for service, (label, option) in WRONG_LABELS.items():
-        expect(any(service in line and label in line for line in said.splitlines()), f"panal doctor does not name {label}: {said}")
+        expect(any(service in line and label in line for line in output.splitlines()), f"panal doctor does not name {label}: {output}")
         expect(label in manager.docker(f"service create -d {option.format(label)} nginx", fails=True), f"{label} is not refused by its name")
         before = containers(service)
         each(SERVERS, lambda server: server.sh(f"docker ps -q -f name={service} | xargs -r docker kill"))
@@ -239,10 +239,10 @@ def install_newer(server, version):
         eventually(lambda: expect(version in nodes(server if server in MANAGERS else MANAGERS[0])[server.name][2], f"{server.name} does not run {version}"), 120)
 
 
-def elect(wanted):
+def elect(desired):
     """Cuts each other leader off from the managers until they have another one. No daemon restarts."""
     for _ in range(12):
-        if (chief := leader()) in wanted:
+        if (chief := leader()) in desired:
             return
         others = [server for server in MANAGERS if server is not chief]
         pairs = ", ".join(f"{chief.address} . {other.address}, {other.address} . {chief.address}" for other in others)
@@ -253,16 +253,16 @@ def elect(wanted):
                 eventually(lambda: expect(any(nodes(others[0])[other.name][1] == "Leader" for other in others), "nobody else leads"), 60)
             finally:
                 run("nft", "delete table ip cut")
-    expect(False, f"{' or '.join(server.name for server in wanted)} is never elected")
+    expect(False, f"{' or '.join(server.name for server in desired)} is never elected")
 
 
-def update_service(asked, round):
+def update_service(manager, round):
     """`asked` has another release than the leader, and forwards the request and the question of `panal doctor`."""
-    asked.docker(f"service update -q --env-add ROUND={round} shop_changing", timeout=300)
-    eventually(lambda: same([f"ROUND={round}" in each for each in containers("shop_changing")], [True] * 4, "the updated containers"), 120)
-    eventually(lambda: is_healthy(asked, "WRONG  labels: "), 120)
-    wake(asked)
-    say(f"  updated a service and woke another through {asked.name}")
+    manager.docker(f"service update -q --env-add ROUND={round} shop_changing", timeout=300)
+    eventually(lambda: same([f"ROUND={round}" in container for container in containers("shop_changing")], [True] * 4, "the updated containers"), 120)
+    eventually(lambda: is_healthy(manager, "WRONG  labels: "), 120)
+    wake(manager)
+    say(f"  updated a service and woke another through {manager.name}")
 
 
 def upgrade_nodes(version):
@@ -288,18 +288,18 @@ def upgrade_nodes(version):
 
 def is_healthy(server, *expected):
     """The servers have this host's clock and Debian's runc, which no upgrade of Panal changes."""
-    said = server.panal("doctor || :").splitlines()
-    expect("ok     daemon" in said, f"panal doctor has not examined {server.name}: {said}")
-    same([line for line in said if not line.startswith(("ok ", " ", "WRONG  clock: the clock is not synchronised", "WRONG  programs: runc ", *expected))],
+    report = server.panal("doctor || :").splitlines()
+    expect("ok     daemon" in report, f"panal doctor has not examined {server.name}: {report}")
+    same([line for line in report if not line.startswith(("ok ", " ", "WRONG  clock: the clock is not synchronised", "WRONG  programs: runc ", *expected))],
          [], f"what panal doctor finds on {server.name}")
 
 
 def upgrade():
-    former, version = version_of(FORMER), version_of(WORK / repository.PACKAGE)
+    previous, version = version_of(FORMER), version_of(WORK / repository.PACKAGE)
     create_swarm()
     deploy()
     wait_for_sleep()
-    say(f"  a swarm of {former} runs")
+    say(f"  a swarm of {previous} runs")
     lasting = containers() - containers("shop_changing")
     visitors = [Visitor(server) for server in SERVERS]
     try:
@@ -314,9 +314,9 @@ def upgrade():
             visitor.is_wanted = False
     each(visitors, Visitor.join)
     rows, tried = set(ask("select name from rows").split()), attempts()
-    seconds = [each for visitor in visitors for each in visitor.seconds]
-    failures = [each for visitor in visitors for each in visitor.failures] + [" ".join(line[1:]) for line in tried if line[0] != "written"]
-    figures = (f"{former} to {version}: {len(seconds)} requests, slowest {max(seconds):.1f} s; "
+    seconds = [duration for visitor in visitors for duration in visitor.seconds]
+    failures = [failure for visitor in visitors for failure in visitor.failures] + [" ".join(line[1:]) for line in tried if line[0] != "written"]
+    figures = (f"{previous} to {version}: {len(seconds)} requests, slowest {max(seconds):.1f} s; "
                f"{len(tried)} rows, slowest {max(int(line[2]) for line in tried) / 1000:.1f} s; {len(failures)} failed")
     say(f"  {figures}")
     same(sorted(written() - rows), [], "the acknowledged rows that are lost")
@@ -332,10 +332,10 @@ def upgrade():
     expect(all(snapshot in listed for snapshot in snapshots), f"not all of the snapshots {snapshots} are listed: {listed}")
     manager.panal(f"volume restore shop_db {snapshots[0]}")
     restored = set(ask("select name from rows").split())
-    expect(saved <= restored < rows, f"the backup of {former} has {len(restored)} of {len(rows)} rows, and lacks {sorted(saved - restored)}")
+    expect(saved <= restored < rows, f"the backup of {previous} has {len(restored)} of {len(rows)} rows, and lacks {sorted(saved - restored)}")
     manager.panal("volume restore shop_db")
-    expect(restored < set(ask("select name from rows").split()) <= rows, f"the backup of {version} has no later rows than that of {former}")
-    say(f"  the backups of {former} and of {version} restore")
+    expect(restored < set(ask("select name from rows").split()) <= rows, f"the backup of {version} has no later rows than that of {previous}")
+    say(f"  the backups of {previous} and of {version} restore")
     each(SERVERS, lambda server: eventually(lambda: is_healthy(server), 120))
     expect(not failures, f"{len(failures)} requests and rows have failed:\n" + "\n".join(failures[:40]))
     return figures

@@ -30,7 +30,7 @@ const { metafile } = await build({
 
 /** The built file whose name begins so. @param {string} name */
 async function built(name) {
-    const file = (await readdir(out)).find((each) => each.startsWith(name + '-') && !each.endsWith('.map'));
+    const file = (await readdir(out)).find((fileName) => fileName.startsWith(name + '-') && !fileName.endsWith('.map'));
     if (!file) throw new Error('nothing was built for ' + name);
     return '/' + file;
 }
@@ -45,7 +45,7 @@ const packages = new Set(
 let licences = 'This page contains the following software.\n';
 for (const folder of [...packages].sort()) {
     const { name, version, license } = JSON.parse(await readFile(join(here, folder, 'package.json'), 'utf8'));
-    const file = (await readdir(join(here, folder))).find((each) => /^licen[cs]e/i.test(each));
+    const file = (await readdir(join(here, folder))).find((fileName) => /^licen[cs]e/i.test(fileName));
     const text = file ? await readFile(join(here, folder, file), 'utf8') : license + '\n';
     licences += `\n${'='.repeat(80)}\n${name} ${version} (${license})\n\n${text.trim()}\n`;
 }

@@ -92,27 +92,27 @@ export function openLive(scope) {
         freshness.value = { state, since: time ? new Date(time).toISOString() : '', isCutOff };
     }
 
-    /** @param {any} said */
-    function hear(said) {
+    /** @param {any} serverMessage */
+    function hear(serverMessage) {
         heardAt = performance.now();
-        if (said.session) session.value = said.session;
-        if (said.stats) stats.value = said.stats;
-        if (said.history) {
-            history.value = said.history.pictures;
-            events.value = said.history.events;
+        if (serverMessage.session) session.value = serverMessage.session;
+        if (serverMessage.stats) stats.value = serverMessage.stats;
+        if (serverMessage.history) {
+            history.value = serverMessage.history.pictures;
+            events.value = serverMessage.history.events;
         }
-        if (said.fresh) age.hear(said.fresh, performance.now());
-        if (said.picture) {
-            picture.value = whole(said.picture);
-            history.value = [said.picture];
+        if (serverMessage.fresh) age.hear(serverMessage.fresh, performance.now());
+        if (serverMessage.picture) {
+            picture.value = whole(serverMessage.picture);
+            history.value = [serverMessage.picture];
         }
-        if (said.changes && picture.value) {
-            picture.value = applied(picture.value, said.changes);
-            history.value = [...shortened(history.value), said.changes];
+        if (serverMessage.changes && picture.value) {
+            picture.value = applied(picture.value, serverMessage.changes);
+            history.value = [...shortened(history.value), serverMessage.changes];
         }
-        if (said.event) events.value = [...events.value.slice(1 - MOST_EVENTS), said.event];
-        if (said.message) message.value = said.message;
-        if (said.ended) end();
+        if (serverMessage.event) events.value = [...events.value.slice(1 - MOST_EVENTS), serverMessage.event];
+        if (serverMessage.message) message.value = serverMessage.message;
+        if (serverMessage.ended) end();
         judge();
     }
 
@@ -137,7 +137,7 @@ export function openLive(scope) {
         }
     }
 
-    const connection = connect(scope + '/live', (said) => batch(() => hear(said)), { quietMs: QUIET_MS, onOpen: age.reconnect, onFailed: lookWhy });
+    const connection = connect(scope + '/live', (message) => batch(() => hear(message)), { quietMs: QUIET_MS, onOpen: age.reconnect, onFailed: lookWhy });
     const judging = setInterval(judge, JUDGE_MS);
     return {
         scope,

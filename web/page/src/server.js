@@ -2,10 +2,10 @@
 import { signal } from '@preact/signals';
 
 // The link's token stays in this origin's storage, and leaves the address bar. A cookie would go to all ports of the host.
-const given = new URL(location.href).searchParams.get('token');
-if (given) {
+const urlToken = new URL(location.href).searchParams.get('token');
+if (urlToken) {
     // Each tab keeps the link that opened it; a new tab takes the last one.
-    for (const storage of [sessionStorage, localStorage]) storage.setItem('panal.token', given);
+    for (const storage of [sessionStorage, localStorage]) storage.setItem('panal.token', urlToken);
     history.replaceState(null, '', location.pathname);
 }
 const token = () => encodeURIComponent(sessionStorage.getItem('panal.token') ?? localStorage.getItem('panal.token') ?? '');
@@ -73,15 +73,15 @@ const SLOWEST_MS = 5000;
 const ASLEEP_MS = 90_000;
 
 /** All connections that are wanted; a computer that slept connects them anew. @type {Set<() => void>} */
-const wanted = new Set();
+const desired = new Set();
 
 let seenAt = Date.now();
 setInterval(() => {
     // Timers of a hidden page run once a minute; a longer gap means that the computer slept.
-    if (Date.now() - seenAt > ASLEEP_MS) wanted.forEach((again) => again());
+    if (Date.now() - seenAt > ASLEEP_MS) desired.forEach((again) => again());
     seenAt = Date.now();
 }, 5000);
-addEventListener('online', () => wanted.forEach((again) => again()));
+addEventListener('online', () => desired.forEach((again) => again()));
 
 /**
  * Keeps a websocket open, and opens it again when it breaks, until `close`.
@@ -148,7 +148,7 @@ export function connect(path, onMessage, more = {}) {
         open();
     }
 
-    wanted.add(again);
+    desired.add(again);
     open();
     return {
         connected,
@@ -161,7 +161,7 @@ export function connect(path, onMessage, more = {}) {
         },
         close() {
             isOver = true;
-            wanted.delete(again);
+            desired.delete(again);
             clearTimeout(next);
             clearTimeout(quiet);
             socket?.close();

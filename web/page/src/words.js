@@ -5,7 +5,7 @@ import { signal } from '@preact/signals';
 
 const KEPT = 'panal.language';
 const kept = localStorage.getItem(KEPT);
-const first = kept ?? (navigator.languages.find((each) => /^(en|es)\b/.test(each)) ?? 'en').slice(0, 2);
+const first = kept ?? (navigator.languages.find((locale) => /^(en|es)\b/.test(locale)) ?? 'en').slice(0, 2);
 
 export const language = signal(/** @type {Language} */ (first === 'es' ? 'es' : 'en'));
 document.documentElement.lang = language.value;

@@ -56,7 +56,7 @@ export async function openBrowser({ link = process.env.PANAL_PLAY, isAsShipped, 
     const expected = [];
     context.on('weberror', (failure) => errors.push(String(failure.error().stack)));
     context.on('console', (line) => line.type() === 'error' && line.page()?.url().startsWith(origin) && errors.push(`${line.text()} ${line.location().url}`));
-    context.on('response', (answer) => answer.status() === 404 && errors.push(`404 for ${answer.request().method()} ${answer.url()}`));
+    context.on('response', (response) => response.status() === 404 && errors.push(`404 for ${response.request().method()} ${response.url()}`));
     const page = await context.newPage();
     await page.goto(link).catch(async (failure) => {
         // An open browser would keep this process from ending.
@@ -75,9 +75,9 @@ export async function openBrowser({ link = process.env.PANAL_PLAY, isAsShipped, 
         expects: (error) => void expected.push(error),
         /** Asks the server with the link's token. @param {string} method @param {string} path @param {unknown} [data] @returns {Promise<any>} */
         async ask(method, path, data) {
-            const answer = await context.request.fetch(path, { method, data, headers: { Authorization: 'Bearer ' + searchParams.get('token') }, timeout: READY_MS });
-            const text = await answer.text();
-            return text && answer.headers()['content-type']?.includes('json') ? JSON.parse(text) : text;
+            const response = await context.request.fetch(path, { method, data, headers: { Authorization: 'Bearer ' + searchParams.get('token') }, timeout: READY_MS });
+            const text = await response.text();
+            return text && response.headers()['content-type']?.includes('json') ? JSON.parse(text) : text;
         },
         async close() {
             await browser.close();
@@ -154,21 +154,21 @@ export async function end(page) {
 export const screen = (page) =>
     page.evaluate(() => [...document.querySelectorAll('.pane.chosen .xterm-rows > div')].map((row) => row.textContent).join('\n'));
 
-/** Types a line into the chosen terminal, and waits until it shows a text. @param {Page} page @param {string} line @param {RegExp} shown */
-export async function type(page, line, shown) {
+/** Types a line into the chosen terminal, and waits until it shows a text. @param {Page} page @param {string} line @param {RegExp} expected */
+export async function type(page, line, expected) {
     await page.locator('.pane.chosen .xterm').click();
     await page.keyboard.type(line + '\n');
-    await sees(page, shown);
+    await sees(page, expected);
 }
 
-/** Waits until the chosen terminal shows a text. @param {Page} page @param {RegExp} shown */
-export async function sees(page, shown) {
+/** Waits until the chosen terminal shows a text. @param {Page} page @param {RegExp} expected */
+export async function sees(page, expected) {
     await page.waitForFunction(
         ([source, flags]) => {
             const rows = [...document.querySelectorAll('.pane.chosen .xterm-rows > div')];
             return new RegExp(source, flags).test(rows.map((row) => row.textContent).join('\n'));
         },
-        [shown.source, shown.flags],
+        [expected.source, expected.flags],
         // By default the browser would draw a frame for each look, sixty a second.
         { timeout: 90_000, polling: 100 },
     );
@@ -180,7 +180,7 @@ export async function hasNoBarriers(page, where) {
     await page.evaluate(source);
     const found = await page.evaluate(async () => {
         const { violations } = await /** @type {any} */ (window).axe.run(document, { resultTypes: ['violations'] });
-        return violations.map((/** @type {any} */ each) => [each.id, ...each.nodes.map((/** @type {any} */ node) => node.html.slice(0, 160) + ' ' + node.any[0]?.message)]);
+        return violations.map((/** @type {any} */ violation) => [violation.id, ...violation.nodes.map((/** @type {any} */ node) => node.html.slice(0, 160) + ' ' + node.any[0]?.message)]);
     });
     assert.deepEqual(found, [], where);
 }

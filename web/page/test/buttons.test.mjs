@@ -30,7 +30,7 @@ const card = (name) => page.locator('.machine', { hasText: name });
 
 /** Waits until the session rests with these machines. @param {string[]} machines each `name:role:state` */
 const has = (...machines) =>
-    until('', (now) => now.state === 'ready' && String(now.machines.map((/** @type {Machine} */ each) => `${each.name}:${each.role}:${each.state}`).sort()) === String(machines));
+    until('', (now) => now.state === 'ready' && String(now.machines.map((/** @type {Machine} */ machine) => `${machine.name}:${machine.role}:${machine.state}`).sort()) === String(machines));
 
 /** @param {string} machine */
 async function remove(machine) {
@@ -221,7 +221,7 @@ step('the picture has other drawings, and a past', async () => {
 
 step('each fault is caused and undone', async () => {
     /** @param {string} kinds */
-    const suffers = (kinds) => until('', (now) => String(now.machines.flatMap((/** @type {Machine} */ each) => each.faults.map(({ kind }) => kind))) === kinds);
+    const suffers = (kinds) => until('', (now) => String(now.machines.flatMap((/** @type {Machine} */ machine) => machine.faults.map(({ kind }) => kind))) === kinds);
     for (const [item, kind] of [['Freeze', 'pause'], ['Unplug', 'unplug'], ['Slow network', 'slow'], ['Lossy network', 'lossy'], ['Full disk', 'full']]) {
         await choose('Faults of node2', item);
         if (item.endsWith('network')) await confirm('Apply');

@@ -50,13 +50,13 @@ before(async () => {
     for (const [name, text] of Object.entries(COURSE)) await writeFile(`${directory}/exam/${name}`, text);
     const options = ['--listen', '0.0.0.0:0', '--ports', '18850-18859', '--sessions', '1', '--lessons', directory + '/exam'];
     server = spawn(PANAL, ['play', '--directory', directory, ...options], { stdio: ['ignore', 'pipe', 'inherit'] });
-    let said = '';
+    let output = '';
     for await (const piece of server.stdout.iterator({ destroyOnReturn: false })) {
-        said += piece;
-        if (said.includes('Ctrl-C')) break;
+        output += piece;
+        if (output.includes('Ctrl-C')) break;
     }
-    const [own, shared] = (said.match(/https:\S+/g) ?? []).map((link) => link.replace(/\/\/[^:]+/, '//127.0.0.1'));
-    assert.ok(own && shared, said);
+    const [own, shared] = (output.match(/https:\S+/g) ?? []).map((link) => link.replace(/\/\/[^:]+/, '//127.0.0.1'));
+    assert.ok(own && shared, output);
     browser = await openBrowser({ link: own, ignoreHTTPSErrors: true, viewport: { width: 1366, height: 768 } });
     await browser.ask('POST', '/api/templates', '{name: broken, machines: [{name: node1, run: ["false"]}]}');
     teacher = browser.page;
@@ -107,9 +107,9 @@ test('the teacher tries a session again that failed to form', async () => {
     await run('touch /root/first');
 
     await click(teacher, `Try the session of ${NAME} again`);
-    const asked = teacher.waitForResponse('**/retry');
+    const retryResponse = teacher.waitForResponse('**/retry');
     await click(teacher.getByRole('dialog'), 'Try again');
-    await asked;
+    await retryResponse;
 
     await until((now) => now.canRetry);
     assert.equal((await run('test ! -e /root/first')).status, 0);

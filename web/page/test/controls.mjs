@@ -51,7 +51,7 @@ export function marked(file, source) {
         const line = code.slice(0, match.index).split('\n').length;
         const text = lines[line - 1].trim();
         // Without the line's number, a press still counts after an edit elsewhere in the file.
-        const id = createHash('sha256').update([file, text, controls.filter((each) => each.text === text).length].join()).digest('hex').slice(0, 10);
+        const id = createHash('sha256').update([file, text, controls.filter((control) => control.text === text).length].join()).digest('hex').slice(0, 10);
         controls.push({ id, file, line, text });
         const start = match.index + match[0].length;
         if (match[1]) insertions.push([start, ` data-control-${id}=""`]);
@@ -74,7 +74,7 @@ function watch() {
     const own = /** @type {any} */ (globalThis);
     /** @param {string} id @param {unknown} handler */
     own.watched = (id, handler) =>
-        typeof handler === 'function' ? (/** @type {unknown[]} */ ...given) => (own.pressed({ id }), handler(...given)) : handler;
+        typeof handler === 'function' ? (/** @type {unknown[]} */ ...args) => (own.pressed({ id }), handler(...args)) : handler;
     /** @param {Element} control */
     const labelOf = (control) => control.getAttribute('aria-label') ?? document.createTreeWalker(control, NodeFilter.SHOW_TEXT, (text) => (text.textContent?.trim() ? 1 : 3)).nextNode()?.textContent?.trim() ?? '';
     /** @param {Event} event */
@@ -112,7 +112,7 @@ export async function markedBuild(sources = SOURCES) {
             },
         ],
     });
-    return { scripts: new Map(outputFiles.map((each) => [basename(each.path), each.text])), watch };
+    return { scripts: new Map(outputFiles.map((outputFile) => [basename(outputFile.path), outputFile.text])), watch };
 }
 
 /**

@@ -9,13 +9,13 @@ import { openBrowser } from './browser.mjs';
 async function serve(port) {
     const words = ['dashboard', '-H', 'unix:///no/such.sock', '--listen', '127.0.0.1:' + port];
     const server = spawn(process.env.PANAL ?? '../../panal', words, { stdio: ['ignore', 'pipe', 'inherit'] });
-    let said = '';
+    let output = '';
     for await (const piece of server.stdout.iterator({ destroyOnReturn: false })) {
-        said += piece;
-        if (said.includes('Ctrl-C')) break;
+        output += piece;
+        if (output.includes('Ctrl-C')) break;
     }
-    const [full, view] = said.match(/http:\S+/g) ?? [];
-    assert.ok(full && view, said);
+    const [full, view] = output.match(/http:\S+/g) ?? [];
+    assert.ok(full && view, output);
     const stop = () => server.exitCode === null && server.kill() && once(server, 'exit');
     return { full, view, stop };
 }

@@ -22,8 +22,8 @@ function timeChanges(page) {
             const began = performance.now();
             const body = JSON.stringify({ ...node.Spec, Availability: i % 2 ? 'active' : 'drain' });
             const headers = { 'Content-Type': 'application/json' };
-            const answer = await fetch(`${engine}/nodes/${node.ID}/update?version=${node.Version.Index}`, { method: 'POST', headers, body });
-            if (!answer.ok) throw new Error(await answer.text());
+            const response = await fetch(`${engine}/nodes/${node.ID}/update?version=${node.Version.Index}`, { method: 'POST', headers, body });
+            if (!response.ok) throw new Error(await response.text());
             while (column() === before) await new Promise((next) => requestAnimationFrame(next));
             times.push(performance.now() - began);
         }
@@ -46,16 +46,16 @@ function simulate(route) {
     });
     const tasks = Array.from({ length: TASKS }, (_, at) => task(at + 1, at));
     route.connectToServer().onMessage((text) => {
-        const said = JSON.parse(String(text));
-        if (said.session || said.stats) route.send(text);
+        const message = JSON.parse(String(text));
+        if (message.session || message.stats) route.send(text);
     });
     route.send(JSON.stringify({ picture: { at: new Date().toISOString(), reachable: true, message: '', nodes, services, tasks, networks: [] } }));
     let round = 0;
     setInterval(() => {
-        const gone = tasks.filter((each) => each.slot % MACHINES === round % MACHINES);
-        const moved = gone.map((each, at) => (tasks[each.slot - 1] = task(each.slot, round + 5 * at + 1)));
+        const gone = tasks.filter((lostTask) => lostTask.slot % MACHINES === round % MACHINES);
+        const moved = gone.map((lostTask, at) => (tasks[lostTask.slot - 1] = task(lostTask.slot, round + 5 * at + 1)));
         round++;
-        route.send(JSON.stringify({ changes: { at: new Date().toISOString(), tasks: moved, gone: { tasks: gone.map((each) => each.id) } } }));
+        route.send(JSON.stringify({ changes: { at: new Date().toISOString(), tasks: moved, gone: { tasks: gone.map((lostTask) => lostTask.id) } } }));
     }, 500).unref();
 }
 

@@ -38,7 +38,7 @@ test('a 404 in any tab fails the test', async (context) => {
     const tab = await browser.page.context().newPage();
     await tab.goto('/');
 
-    await tab.evaluate(() => fetch('/api/no-such-route').then((answer) => answer.text()));
+    await tab.evaluate(() => fetch('/api/no-such-route').then((response) => response.text()));
     await tab.close();
 
     assert.throws(browser.hasNoErrors, /404 for GET \S+no-such-route/);

@@ -70,7 +70,7 @@ async function solve({ check, done, next, steps, refusing }) {
         const before = await title.textContent();
         await clickAll(refusing[step]);
         const answer = () => click(check).then(() => page.locator('.lesson-answer p').innerText());
-        if (await button(check).isVisible()) await eventually(answer, (said) => done.test(said));
+        if (await button(check).isVisible()) await eventually(answer, (output) => done.test(output));
         if (step === steps) break;
         await click(next);
         await page.waitForFunction((old) => document.querySelector('.lesson-page > h1')?.textContent !== old, before);

@@ -20,7 +20,7 @@ test('wherever a log breaks, its repetition neither loses nor doubles a line', (
 
 test('a clock that is set back loses no line', () => {
     const lines = openLines(100);
-    assert.deepEqual([piece('a', 9, 'one\n'), piece('a', 3, 'two\n')].map((each) => lines.take(each)?.text), ['one', 'two']);
+    assert.deepEqual([piece('a', 9, 'one\n'), piece('a', 3, 'two\n')].map((chunk) => lines.take(chunk)?.text), ['one', 'two']);
 });
 
 test('a line of megabytes keeps its beginning and its length', () => {

@@ -56,7 +56,7 @@ test('the search answers a new operator\'s questions without a server and withou
     const search = page.locator('.md-search__input');
     const results = page.locator('.md-search-result__item > a:first-child');
     const unanswered = [];
-    for (const [question, answer] of Object.entries(QUESTIONS)) {
+    for (const [question, response] of Object.entries(QUESTIONS)) {
         await search.fill('');
         await search.press('Backspace');
         await results.first().waitFor({ state: 'detached' });
@@ -64,7 +64,7 @@ test('the search answers a new operator\'s questions without a server and withou
         await search.press('End');
         await results.first().waitFor();
         const first = (await results.evaluateAll((links) => links.map((link) => String(link.getAttribute('href'))))).slice(0, 3);
-        if (!first.some((link) => link.startsWith(`${site}${answer}.html`))) unanswered.push(`${question}: ${first}`);
+        if (!first.some((link) => link.startsWith(`${site}${response}.html`))) unanswered.push(`${question}: ${first}`);
     }
     assert.deepEqual(unanswered, []);
     assert.deepEqual(troubles, []);

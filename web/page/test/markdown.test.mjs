@@ -24,8 +24,8 @@ after(() => browser.close());
 
 /** @param {string} text @returns {Promise<{ html: string, blocks: import('../src/lesson/markdown.js').Block[] }>} */
 const read = (text) =>
-    browser.page.evaluate((given) => {
-        const { content, blocks } = /** @type {any} */ (window).markdown.read(given);
+    browser.page.evaluate((input) => {
+        const { content, blocks } = /** @type {any} */ (window).markdown.read(input);
         const place = document.createElement('div');
         place.append(content);
         document.body.append(place);

@@ -15,7 +15,7 @@ function picture(tasks, machines) {
     return {
         at: '', reachable: true, message: '', services: new Map(), networks: new Map(),
         nodes: new Map(nodes.map((node) => [node.id, node])),
-        tasks: new Map(tasks.map((each) => [each.id, each])),
+        tasks: new Map(tasks.map((task) => [task.id, task])),
     };
 }
 
@@ -60,8 +60,8 @@ test("a node's tasks are grouped by stack, and have a tag only while versions di
     const services = [['b_web', 'b'], ['alone', ''], ['a_web', 'a']].map(([name, stack]) => /** @type {ClusterService} */ ({ id: name, name, stack, image: 'nginx:1' }));
     const tasks = services.map(({ id }) => ({ ...task(id, 1, 'n0'), service: id }));
     tasks.push({ ...tasks[0], id: 'old', slot: 2, image: 'nginx:0' });
-    const scene = sceneOf({ ...picture(tasks, 1), services: new Map(services.map((each) => [each.id, each])) }, new Map(), 800, 700);
-    assert.deepEqual(scene.captions.map((each) => each.stack), ['a', 'b', '']);
+    const scene = sceneOf({ ...picture(tasks, 1), services: new Map(services.map((service) => [service.id, service])) }, new Map(), 800, 700);
+    assert.deepEqual(scene.captions.map((caption) => caption.stack), ['a', 'b', '']);
     assert.deepEqual(scene.boxes.map((box) => [box.stack, box.short, box.tag].join()), ['a,web,', 'b,web,1', 'b,web,0', ',alone,']);
 });
 

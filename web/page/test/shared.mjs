@@ -8,7 +8,7 @@ const NAME = 'shared by the tests';
 export const browser = await openBrowser({ permissions: ['clipboard-read', 'clipboard-write'], viewport: { width: 1366, height: 768 } });
 export const page = browser.page;
 
-const known = (await browser.ask('GET', '/api/sessions')).find((/** @type {Session} */ each) => each.name === NAME);
+const known = (await browser.ask('GET', '/api/sessions')).find((/** @type {Session} */ session) => session.name === NAME);
 const { key } = known ?? (await browser.ask('POST', '/api/sessions', { name: NAME, template: '1-manager-1-worker' }));
 /** The address of the session's page. */
 export const session = '/s/' + key;

@@ -35,13 +35,13 @@ test('a rotation is done only when no task has an earlier version', () => {
 
 test('a volume is in trouble when its node is down or drained, or its backup is late', () => {
     /** @param {object} changed @param {string} [availability] */
-    function told(changed, availability = 'active') {
+    function describe(changed, availability = 'active') {
         /** @type {any[]} */
         const [volume, picture] = [{ state: 'ready', node: 'n', moves: {}, backups: { dueAt: '' }, ...changed }, { nodes: new Map([['n', { availability }]]) }];
         return troublesOf(volume, picture, Date.parse('2026-01-01T12:00:00Z')).map(({ kind, what }) => kind + ' ' + what);
     }
-    assert.deepEqual(told({ backups: { dueAt: '2026-01-01T11:30:00Z' } }), []);
-    assert.deepEqual(told({ backups: { dueAt: '2026-01-01T10:30:00Z' } }), ['warn backupLate']);
-    assert.deepEqual(told({ state: 'down' }), ['bad down']);
-    assert.deepEqual(told({}, 'drain'), ['warn drained']);
+    assert.deepEqual(describe({ backups: { dueAt: '2026-01-01T11:30:00Z' } }), []);
+    assert.deepEqual(describe({ backups: { dueAt: '2026-01-01T10:30:00Z' } }), ['warn backupLate']);
+    assert.deepEqual(describe({ state: 'down' }), ['bad down']);
+    assert.deepEqual(describe({}, 'drain'), ['warn drained']);
 });

@@ -10,7 +10,7 @@ const TIMEOUT_MS = 180_000;
 /** Runs in the page. @param {{ selector: string, text: string, timeoutMs: number }} wanted */
 async function seen({ selector, text, timeoutMs }) {
     const pattern = new RegExp(text);
-    const find = () => [...document.querySelectorAll(selector)].find((each) => pattern.test(each.textContent ?? ''));
+    const find = () => [...document.querySelectorAll(selector)].find((element) => pattern.test(element.textContent ?? ''));
     /** @type {Element | undefined} */
     const found = await new Promise((done) => {
         const changes = new MutationObserver(look);
@@ -24,10 +24,10 @@ async function seen({ selector, text, timeoutMs }) {
         setTimeout(done, timeoutMs);
         look();
     });
-    const shown = found?.textContent;
+    const content = found?.textContent;
     // A timer that is set in a frame runs when the frame is painted.
     await new Promise((painted) => requestAnimationFrame(() => setTimeout(painted)));
-    return { at: Date.now() / 1000, text: shown };
+    return { at: Date.now() / 1000, text: content };
 }
 
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium' });

@@ -9,7 +9,7 @@ const { eventText, reasonOf } = await import('../src/picture/reasons.js');
 const { conditionOf } = await import('../src/picture/states.js');
 
 test("a reason is in the reader's language, or else a quotation", () => {
-    for (const [said, en, es] of [
+    for (const [message, en, es] of [
         ['', '', ''],
         ['task: non-zero exit (3)', 'exited with status 3', 'terminó con el código 3'],
         [
@@ -23,9 +23,9 @@ test("a reason is in the reader's language, or else a quotation", () => {
         ['disk on fire', '“disk on fire”', '«disk on fire»'],
     ]) {
         language.value = 'en';
-        assert.equal(reasonOf(said), en);
+        assert.equal(reasonOf(message), en);
         language.value = 'es';
-        assert.equal(reasonOf(said), es);
+        assert.equal(reasonOf(message), es);
     }
 });
 
@@ -37,8 +37,8 @@ test("the error of a failed task's event is translated too", () => {
 
 test('an error shows no key', () => {
     const key = 'a-B_'.repeat(6).slice(2);
-    const said = `no route for POST /api/sessions/${key}/machines?token=${key}, or SWMTKN-1-${key}-${key}`;
-    assert.equal(new Refusal(404, said).message, 'no route for POST /api/sessions/…/machines?token=…, or SWMTKN-…');
+    const message = `no route for POST /api/sessions/${key}/machines?token=${key}, or SWMTKN-1-${key}-${key}`;
+    assert.equal(new Refusal(404, message).message, 'no route for POST /api/sessions/…/machines?token=…, or SWMTKN-…');
 });
 
 test('a reason shows the words of JSON, also if that is cut off', () => {

@@ -16,26 +16,26 @@ socket.onmessage = ({ data }) => {
 let waiting;
 let drops = 0;
 const held = new Set();
-const plain = require('http').createServer({ maxHeaderSize: 65536 }, (request, answer) => {
+const plain = require('http').createServer({ maxHeaderSize: 65536 }, (request, response) => {
     const count = Number(request.url.split('=')[1]);
-    if (request.url === '/page') return answer.writeHead(200, { 'content-type': 'text/html' }).end(PAGE);
-    if (request.url === '/until-done') return (waiting = answer);
+    if (request.url === '/page') return response.writeHead(200, { 'content-type': 'text/html' }).end(PAGE);
+    if (request.url === '/until-done') return (waiting = response);
     if (request.url === '/done') waiting?.end();
-    if (request.url.startsWith('/slow=')) return setTimeout(() => answer.end('slow'), count);
-    if (request.url.includes('/status=')) return answer.writeHead(count).end();
-    if (request.url === '/echo') return request.pipe(answer);
+    if (request.url.startsWith('/slow=')) return setTimeout(() => response.end('slow'), count);
+    if (request.url.includes('/status=')) return response.writeHead(count).end();
+    if (request.url === '/echo') return request.pipe(response);
     if (request.url === '/drop') return request.resume().on('end', () => request.socket.destroy(void drops++));
-    if (request.url === '/drops') return answer.end(String(drops));
-    if (request.url === '/hold') return request.resume().on('end', () => held.add(answer.on('close', () => held.delete(answer))));
-    if (request.url === '/held') return answer.end(`held ${held.size}`);
+    if (request.url === '/drops') return response.end(String(drops));
+    if (request.url === '/hold') return request.resume().on('end', () => held.add(response.on('close', () => held.delete(response))));
+    if (request.url === '/held') return response.end(`held ${held.size}`);
     if (request.url.startsWith('/release=')) setTimeout(() => held.forEach((one) => one.end('released')), count);
-    if (request.url === '/cut') return answer.write('part', () => request.socket.end());
-    if (request.url === '/text') return answer.writeHead(200, { 'content-type': 'text/html', server: 'web' }).end('text '.repeat(9000));
-    if (request.url === '/auth' && /^user=ana(;|$)/.test(request.headers.cookie)) return answer.writeHead(202, { 'x-user': 'ana', 'set-cookie': ['session=renewed', 'seen=1'] }).end();
-    if (request.url === '/auth') return answer.writeHead(401, { 'set-cookie': ['a=1', 'b=2'] }).end(JSON.stringify(request.headers) + '.'.repeat(request.headers['x-dots'] ?? 50000) + 'sign in');
-    if (request.url === '/switch') return answer.writeHead(101, { connection: 'upgrade', upgrade: 'example' }).end();
-    if (request.url === '/endless') return answer.write('first line\n');
-    request.resume().on('end', () => answer.end(JSON.stringify({ name: process.env.NAME, url: request.url, headers: request.headers })));
+    if (request.url === '/cut') return response.write('part', () => request.socket.end());
+    if (request.url === '/text') return response.writeHead(200, { 'content-type': 'text/html', server: 'web' }).end('text '.repeat(9000));
+    if (request.url === '/auth' && /^user=ana(;|$)/.test(request.headers.cookie)) return response.writeHead(202, { 'x-user': 'ana', 'set-cookie': ['session=renewed', 'seen=1'] }).end();
+    if (request.url === '/auth') return response.writeHead(401, { 'set-cookie': ['a=1', 'b=2'] }).end(JSON.stringify(request.headers) + '.'.repeat(request.headers['x-dots'] ?? 50000) + 'sign in');
+    if (request.url === '/switch') return response.writeHead(101, { connection: 'upgrade', upgrade: 'example' }).end();
+    if (request.url === '/endless') return response.write('first line\n');
+    request.resume().on('end', () => response.end(JSON.stringify({ name: process.env.NAME, url: request.url, headers: request.headers })));
 });
 plain.on('connect', (request, socket) => socket.end('HTTP/1.1 200 OK\r\n\r\n'));
 plain.on('upgrade', (request, socket) => {
@@ -48,10 +48,10 @@ plain.on('upgrade', (request, socket) => {
     });
 });
 
-const framed = require('http2').createServer((request, answer) => {
-    answer.setHeader('content-type', 'application/grpc');
-    answer.addTrailers({ 'grpc-status': '0' });
-    request.pipe(answer);
+const framed = require('http2').createServer((request, response) => {
+    response.setHeader('content-type', 'application/grpc');
+    response.addTrailers({ 'grpc-status': '0' });
+    request.pipe(response);
 });
 
 const server = require('net')

@@ -39,7 +39,7 @@ class Reader {
     }
     async readMessage(isHead) {
         const message = { line: await this.readLine(), headers: await this.readHeaders(), body: '', trailers: [] };
-        const find = (wanted) => message.headers.find(([name]) => name.toLowerCase() === wanted)?.[1];
+        const find = (desired) => message.headers.find(([name]) => name.toLowerCase() === desired)?.[1];
         if (isHead || /^HTTP\S+ (1..|204|304)/.test(message.line)) return message;
         if (find('transfer-encoding')) {
             for (let size; (size = parseInt(await this.readLine(), 16)); await this.readLine()) message.body += await this.take(size);

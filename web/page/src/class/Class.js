@@ -55,9 +55,9 @@ function useClass() {
 
 async function sendMessage() {
     const fields = [{ name: 'text', label: say('class.message.text'), required: true }];
-    const given = await question({ title: say('class.message'), action: say('class.send'), fields });
-    if (!given) return;
-    const sent = await attempt(() => ask('POST', '/api/class/message', { text: given.text }).then(() => true));
+    const formValues = await question({ title: say('class.message'), action: say('class.send'), fields });
+    if (!formValues) return;
+    const sent = await attempt(() => ask('POST', '/api/class/message', { text: formValues.text }).then(() => true));
     if (sent) tell(say('class.sent'), 'good');
 }
 
@@ -68,12 +68,12 @@ export function Class() {
 
     async function sendCommand() {
         const fields = [{ name: 'command', label: say('class.command.which'), value: ran?.command, required: true }];
-        const given = await question({ title: say('class.command'), text: say('class.command.text'), action: say('class.run'), fields });
-        if (!given) return;
+        const formValues = await question({ title: say('class.command'), text: say('class.command.text'), action: say('class.run'), fields });
+        if (!formValues) return;
         setRunning(true);
-        const results = await attempt(() => ask('POST', '/api/class/exec', { command: given.command }));
+        const results = await attempt(() => ask('POST', '/api/class/exec', { command: formValues.command }));
         setRunning(false);
-        if (results) setRan({ command: given.command, results });
+        if (results) setRan({ command: formValues.command, results });
     }
 
     const lock = () => attempt(() => ask('PUT', '/api/class', { locked: !isLocked })).then(refresh);

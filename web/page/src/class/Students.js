@@ -26,10 +26,10 @@ function Progress({ session, lessons }) {
     if (!session.lesson) return html`<span class="soft">${say('class.free')}</span>`;
     const { step, passed } = session.lesson;
     const { title, steps } = courseOf(session, lessons);
-    const said = say('class.passed', { passed: passed.length, steps });
+    const summary = say('class.passed', { passed: passed.length, steps });
     return html`<div class="student-progress">
         <span class="clip" title=${title}>${title}</span><small class="soft">${say('class.now', { step: step + 1 })}</small>
-        <div class="steps" role="img" aria-label=${said} title=${said}>
+        <div class="steps" role="img" aria-label=${summary} title=${summary}>
             ${Array.from({ length: steps }, (_, at) => html`<i class=${[passed.includes(at) && 'done', at === step && 'now'].filter(Boolean).join(' ')} />`)}
         </div>
     </div>`;

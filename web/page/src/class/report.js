@@ -5,7 +5,7 @@ import { csv } from './csv.js';
 /** The title and the number of steps of a session's lesson. @param {Session} session @param {LessonSummary[]} lessons */
 export function courseOf({ lesson }, lessons) {
     if (!lesson) return { title: '', steps: 0 };
-    const known = lessons.find((each) => each.name === lesson.name);
+    const known = lessons.find((course) => course.name === lesson.name);
     return known ? { title: localized(known.title), steps: known.steps } : { title: lesson.name, steps: Math.max(lesson.step, ...lesson.passed) + 1 };
 }
 

@@ -56,11 +56,11 @@ export function Dashboard({ base, scope, back }) {
     useEffect(() => live.close, [live]);
     useEffect(() => {
         // The header says why, if the connection fails.
-        if (live.connected.value) attempt(() => ask('GET', scope)).then((answer) => (about.value = answer ?? about.value));
+        if (live.connected.value) attempt(() => ask('GET', scope)).then((response) => (about.value = response ?? about.value));
     }, [live.connected.value]);
     useEffect(() => {
         // A change of rights ends the stream of events, so they are read whenever the picture is fresh again. Until then, nothing is offered.
-        if (!back && live.connected.value) ask('GET', scope + '/rights').then((answer) => (granted.value = answer), () => (granted.value ??= NOTHING));
+        if (!back && live.connected.value) ask('GET', scope + '/rights').then((response) => (granted.value = response), () => (granted.value ??= NOTHING));
     }, [live.connected.value, live.freshness.value.state]);
     useEffect(() => {
         main.current?.scrollTo(0, 0);
@@ -77,7 +77,7 @@ export function Dashboard({ base, scope, back }) {
     const isStale = picture !== null && picture.nodes.size > 0 && live.freshness.value.state === 'stale' && !live.ended.value;
     const rights = rightsOf((about.value && !about.value.readOnly && granted.value) || NOTHING);
     const sections = SECTIONS.filter((section) => rights.change || !section.needsRights);
-    const section = sections.find((each) => each.key === key);
+    const section = sections.find((entry) => entry.key === key);
     const Shown = name ? section?.One : section?.All;
     document.title = [name, say('dashboard.section.' + (section?.key || 'overview')), 'Panal'].filter(Boolean).join(' · ');
 
@@ -101,8 +101,8 @@ export function Dashboard({ base, scope, back }) {
         </header>
         <nav aria-label=${say('dashboard.pages')}>
             ${sections.map(
-                (each) => html`<a key=${each.key} href=${link(each.key)} aria-current=${each === section ? 'page' : undefined}>
-                    <${Icon} name=${each.icon} />${say('dashboard.section.' + (each.key || 'overview'))}
+                (entry) => html`<a key=${entry.key} href=${link(entry.key)} aria-current=${entry === section ? 'page' : undefined}>
+                    <${Icon} name=${entry.icon} />${say('dashboard.section.' + (entry.key || 'overview'))}
                 </a>`,
             )}
             ${back && html`<a class="back" href=${back}><${Icon} name="terminal" />${say('dashboard.back')}</a>`}

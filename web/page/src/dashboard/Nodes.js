@@ -53,7 +53,7 @@ export function Nodes({ cluster }) {
 /** @param {{ cluster: Cluster, name: string }} given `name`: its id, or its host name */
 export function NodePage({ cluster, name }) {
     const { picture, link, rights, scope } = cluster;
-    const node = picture.nodes.get(name) ?? [...picture.nodes.values()].find((each) => each.name === name);
+    const node = picture.nodes.get(name) ?? [...picture.nodes.values()].find((candidate) => candidate.name === name);
     const above = [[say('dashboard.section.nodes'), link('nodes')]];
     if (!node) return html`<${Page} title=${name} above=${above}><${Missing} text=${say('dashboard.noNode', { name })} /><//>`;
     const tasks = [...picture.tasks.values()]

@@ -86,9 +86,9 @@ function Stacks({ cluster: { picture, link, problems, isTroubled } }) {
     for (const service of [...picture.services.values()].sort(byName)) stacks.set(service.stack, [...(stacks.get(service.stack) ?? []), service]);
     if (!stacks.size) return html`<p class="page-empty card soft">${say('picture.noServices')}</p>`;
     const rank = (/** @type {[string, ClusterService[]]} */ [name, services]) => (services.some(isTroubled) ? 0 : name ? 1 : 2);
-    const shown = [...stacks].sort((one, other) => rank(one) - rank(other)).slice(0, STACKS);
+    const sortedStacks = [...stacks].sort((one, other) => rank(one) - rank(other)).slice(0, STACKS);
     return html`<ul class="lines card">
-        ${shown.map(([name, services]) => {
+        ${sortedStacks.map(([name, services]) => {
             const troubled = services.filter(isTroubled).length;
             return html`<li key=${name}>
                 <a class="grow clip" href=${name ? link('stacks', name) : link('services')}>${name || say('dashboard.noStack')}</a>

@@ -62,25 +62,25 @@ function Summary({ cluster, service }) {
 /** What `panal service why` prints. @param {Given} given */
 function Placement({ cluster, service }) {
     /** @typedef {{ node: string, name: string, reason: string }} Verdict */
-    const answer = useAnswer(`${cluster.scope}/services/${service.id}/why`, [service, cluster.picture.nodes]);
+    const response = useAnswer(`${cluster.scope}/services/${service.id}/why`, [service, cluster.picture.nodes]);
     /** @type {import('./Table.js').Column<Verdict>[]} */
     const columns = [
         { label: say('dashboard.node'), value: (row) => row.name, cell: (row) => html`<a href=${cluster.link('nodes', row.node)}>${row.name}</a>` },
         { label: say('dashboard.accepts'), value: (row) => say(row.reason ? 'dashboard.no' : 'dashboard.yes'), cell: (row) => html`<span class=${'mark ' + (row.reason ? '' : 'good')}>${say(row.reason ? 'dashboard.no' : 'dashboard.yes')}</span>` },
         { label: say('picture.reason'), value: (row) => row.reason, cell: (row) => row.reason && reasonOf(row.reason) },
     ];
-    return html`<${Answered} answer=${answer}>
+    return html`<${Answered} answer=${response}>
         ${(/** @type {Verdict[]} */ rows) => html`<${Table} label=${say('dashboard.tab.placement')} rows=${rows.toSorted(byName)} columns=${columns} keyOf=${(/** @type {Verdict} */ row) => row.node} empty=${say('dashboard.onlyPanalTells')} />`}
     <//>`;
 }
 
 /** @param {Given} given */
 function Spec({ cluster, service }) {
-    const answer = useAnswer(`${cluster.scope}/engine/services/${service.id}`, [service.updatedAt]);
+    const response = useAnswer(`${cluster.scope}/engine/services/${service.id}`, [service.updatedAt]);
     // Most visits need no YAML, so it is loaded here. Until it has come, JSON shows the same.
     const write = useSignal((/** @type {unknown} */ value) => JSON.stringify(value, null, 2));
     useEffect(() => void import('yaml').then((yaml) => (write.value = (value) => yaml.stringify(value, { lineWidth: 0 }))), []);
-    return html`<${Answered} answer=${answer}>${(/** @type {any} */ whole) => html`<pre class="spec card" tabindex="0">${write.value(whole.Spec)}</pre>`}<//>`;
+    return html`<${Answered} answer=${response}>${(/** @type {any} */ whole) => html`<pre class="spec card" tabindex="0">${write.value(whole.Spec)}</pre>`}<//>`;
 }
 
 /** @param {Given} given */
@@ -89,18 +89,18 @@ const ServiceLogs = ({ cluster, service }) => html`<${Logs} scope=${cluster.scop
 /** @param {{ cluster: Given['cluster'], name: string, tab: string }} given */
 export function ServicePage({ cluster, name, tab }) {
     const { picture, link, rights, scope } = cluster;
-    const service = [...picture.services.values()].find((each) => each.name === name) ?? picture.services.get(name);
+    const service = [...picture.services.values()].find((candidate) => candidate.name === name) ?? picture.services.get(name);
     /** @type {[string, string][]} */
     const above = service?.stack ? [[say('dashboard.section.stacks'), link('stacks')], [service.stack, link('stacks', service.stack)]] : [[say('dashboard.section.services'), link('services')]];
     if (!service) return html`<${Page} title=${name} above=${above}><${Missing} text=${say('dashboard.noService', { name })} /><//>`;
-    const shown = new Map(Object.entries({ '': Summary, logs: ServiceLogs, placement: Placement, ...(rights.deploys(service.stack) && { spec: Spec }) }));
-    const Shown = shown.get(tab);
+    const tabContent = new Map(Object.entries({ '': Summary, logs: ServiceLogs, placement: Placement, ...(rights.deploys(service.stack) && { spec: Spec }) }));
+    const Shown = tabContent.get(tab);
     return html`<${Page}
         title=${service.name}
         above=${above}
         mark=${html`<${ServiceMark} cluster=${cluster} service=${service} />`}
         actions=${rights.deploys(service.stack) && html`<${Actions} items=${ofService(scope, service)} first=${3} />`}
-        tabs=${[...shown.keys()].map((key) => ({ label: say('dashboard.tab.' + (key || 'summary')), link: link('services', name, key), isShown: key === tab }))}
+        tabs=${[...tabContent.keys()].map((key) => ({ label: say('dashboard.tab.' + (key || 'summary')), link: link('services', name, key), isShown: key === tab }))}
         fills=${tab === 'logs'}
     >
         ${Shown ? html`<${Shown} key=${service.id} cluster=${cluster} service=${service} />` : html`<${Missing} text=${say('dashboard.noPage')} />`}

@@ -37,7 +37,7 @@ const compare = (one, other) => (typeof one === 'number' && typeof other === 'nu
 export function arranged(rows, columns, search, order) {
     const words = search.toLowerCase().split(/\s+/).filter(Boolean);
     /** @param {T} row */
-    const textOf = (row) => columns.map((column) => (column.words ?? column.value)?.(row)).filter((each) => typeof each === 'string').join(' ').toLowerCase();
+    const textOf = (row) => columns.map((column) => (column.words ?? column.value)?.(row)).filter((cellValue) => typeof cellValue === 'string').join(' ').toLowerCase();
     const found = rows.filter((row) => {
         const text = words.length ? textOf(row) : '';
         return words.every((word) => text.includes(word));

@@ -11,12 +11,12 @@ const UNITS = [['day', 86400], ['hour', 3600], ['minute', 60], ['second', 1]];
 
 /** Making a format costs more than a whole row of a table. */
 const FORMATS = Object.fromEntries(
-    ['en', 'es'].map((each) => [
-        each,
+    ['en', 'es'].map((locale) => [
+        locale,
         {
-            relative: new Intl.RelativeTimeFormat(each, { style: 'short' }),
-            date: new Intl.DateTimeFormat(each, { dateStyle: 'medium', timeStyle: 'medium', hourCycle: 'h23' }),
-            number: new Intl.NumberFormat(each, { maximumFractionDigits: 1 }),
+            relative: new Intl.RelativeTimeFormat(locale, { style: 'short' }),
+            date: new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium', hourCycle: 'h23' }),
+            number: new Intl.NumberFormat(locale, { maximumFractionDigits: 1 }),
         },
     ]),
 );
@@ -26,7 +26,7 @@ export function Ago({ at }) {
     const time = Date.parse(at);
     if (!time) return null;
     const seconds = (time - Math.max(now.value, Date.now())) / 1000;
-    const [unit, length] = UNITS.find(([, each]) => Math.abs(seconds) >= each) ?? ['second', 1];
+    const [unit, length] = UNITS.find(([, unitSeconds]) => Math.abs(seconds) >= unitSeconds) ?? ['second', 1];
     const { relative, date } = FORMATS[language.value];
     // The server's clock may be a little ahead of this one.
     const count = Math.abs(seconds) < 5 ? -Math.abs(Math.trunc(seconds)) : Math.trunc(seconds / length);

@@ -37,13 +37,13 @@ export function FilesPane({ place, machine, pane }) {
         if (entry.directory) return tree.toggle(entry.path);
         if (entry.path === file.value?.path || !(await mayLeave(pane))) return;
         if (entry.size > MOST_BYTES) return tell(say('files.tooBigToEdit'), 'bad');
-        const answer = await attempt(async () => {
+        const response = await attempt(async () => {
             const got = await fetch(url(entry.path));
             if (!got.ok) throw new Error((await got.json()).message);
             return got.arrayBuffer();
         });
-        if (!answer) return;
-        const bytes = new Uint8Array(answer);
+        if (!response) return;
+        const bytes = new Uint8Array(response);
         if (bytes.subarray(0, 8000).includes(0)) return tell(say('files.noText', { path: entry.path }), 'bad');
         file.value = { path: entry.path, text: new TextDecoder().decode(bytes), isChanged: false };
     }
@@ -56,9 +56,9 @@ export function FilesPane({ place, machine, pane }) {
     }
     async function create() {
         const field = { name: 'path', label: say('files.path'), value: tree.chosen.value + '/compose.yml', required: true, pattern: '/.+' };
-        const given = await question({ title: say('files.new'), action: say('files.create'), fields: [field] });
-        if (!given) return;
-        const { path } = given;
+        const formValues = await question({ title: say('files.new'), action: say('files.create'), fields: [field] });
+        if (!formValues) return;
+        const { path } = formValues;
         // A file that exists is opened, and keeps its text.
         const isThere = await attempt(async () => {
             const ran = await ask('POST', place + '/exec', { command: ['sh', '-c', 'test -e "$0"', path] });
@@ -76,7 +76,7 @@ export function FilesPane({ place, machine, pane }) {
     }
     /** @param {Event & { currentTarget: HTMLInputElement }} event */
     function pick({ currentTarget }) {
-        const files = [...(currentTarget.files ?? [])].map((each) => ({ file: each, path: each.name }));
+        const files = [...(currentTarget.files ?? [])].map((file) => ({ file: file, path: file.name }));
         uploadAll(place, machine, tree.chosen.value, files);
         currentTarget.value = '';
     }

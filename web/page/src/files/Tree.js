@@ -30,7 +30,7 @@ export function Tree({ tree, current, href, onOpen, onRemove }) {
             Home: () => go(0),
             End: () => go(rows.length - 1),
             ArrowRight: () => (row.directory && !isOpen ? onOpen(row) : go(index + 1)),
-            ArrowLeft: () => (isOpen ? onOpen(row) : go(rows.findLastIndex((each, i) => i < index && each.depth < row.depth))),
+            ArrowLeft: () => (isOpen ? onOpen(row) : go(rows.findLastIndex((candidate, i) => i < index && candidate.depth < row.depth))),
             Enter: () => onOpen(row),
             ' ': () => onOpen(row),
             Delete: () => onRemove(row),

@@ -15,11 +15,11 @@ export function openTree(place) {
 
     /** @param {string} path */
     async function read(path) {
-        const answer = await attempt(() => ask('GET', `${place}/files?path=${encodeURIComponent(path)}`));
-        if (!answer?.entries) return undefined;
+        const response = await attempt(() => ask('GET', `${place}/files?path=${encodeURIComponent(path)}`));
+        if (!response?.entries) return undefined;
         const base = path.replace(/\/$/, '');
         /** @type {Omit<Entry, 'depth'>[]} */
-        const entries = answer.entries.map((/** @type {Entry} */ each) => ({ ...each, path: `${base}/${each.name}` }));
+        const entries = response.entries.map((/** @type {Entry} */ entry) => ({ ...entry, path: `${base}/${entry.name}` }));
         return entries.sort((a, b) => Number(b.directory) - Number(a.directory) || a.name.localeCompare(b.name));
     }
 
@@ -40,7 +40,7 @@ export function openTree(place) {
         async toggle(path) {
             if (!open.value.has(path)) return show(path);
             const left = new Map(open.value);
-            for (const each of left.keys()) if ((each + '/').startsWith(path + '/')) left.delete(each);
+            for (const cachedPath of left.keys()) if ((cachedPath + '/').startsWith(path + '/')) left.delete(cachedPath);
             open.value = left;
             chosen.value = path.replace(/\/[^/]*$/, '') || '/';
         },

@@ -51,7 +51,7 @@ const script = StreamLanguage.define({
 /** Marks what is no YAML. @param {EditorView} view @returns {import('@codemirror/lint').Diagnostic[]} */
 function mistakes(view) {
     const documents = parseAllDocuments(view.state.doc.toString(), { prettyErrors: false, merge: true });
-    const found = 'empty' in documents ? documents.errors : documents.flatMap((each) => each.errors);
+    const found = 'empty' in documents ? documents.errors : documents.flatMap((parsed) => parsed.errors);
     const end = view.state.doc.length;
     return found.map(({ pos: [from, to], message }) => ({ from: Math.min(from, end), to: Math.min(to, end), severity: 'error', message }));
 }

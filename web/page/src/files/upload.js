@@ -21,11 +21,11 @@ let count = 0;
 
 /** @param {number} id @param {Partial<Progress>} changed */
 function update(id, changed) {
-    uploads.value = uploads.value.map((each) => (each.id === id ? { ...each, ...changed } : each));
+    uploads.value = uploads.value.map((transfer) => (transfer.id === id ? { ...transfer, ...changed } : transfer));
 }
 
 /** @param {number} id */
-export const dismiss = (id) => (uploads.value = uploads.value.filter((each) => each.id !== id));
+export const dismiss = (id) => (uploads.value = uploads.value.filter((transfer) => transfer.id !== id));
 
 /** The browser tells how far it is only by this old interface. @param {string} url @param {Blob} body @param {number} id */
 function put(url, body, id) {
@@ -78,7 +78,7 @@ export async function uploadAll(place, machine, directory, files) {
         })),
     ];
     for (const { file, path, id } of waiting) {
-        const mine = uploads.value.find((each) => each.id === id);
+        const mine = uploads.value.find((transfer) => transfer.id === id);
         if (!mine || mine.error) continue;
         const target = directory.replace(/\/$/, '') + '/' + path;
         if (await put(`${place}/files?path=${encodeURIComponent(target)}`, file, id)) {

@@ -8,8 +8,8 @@ export function NoRight({ title = say('home.noRight'), what = say('home.noRightW
     /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
     function enter(event) {
         event.preventDefault();
-        const given = String(new FormData(event.currentTarget).get('token')).trim();
-        const token = URL.canParse(given) ? (new URL(given).searchParams.get('token') ?? '') : given;
+        const input = String(new FormData(event.currentTarget).get('token')).trim();
+        const token = URL.canParse(input) ? (new URL(input).searchParams.get('token') ?? '') : input;
         location.assign('/?token=' + encodeURIComponent(token));
     }
     return html`<form class="no-right card" onSubmit=${enter}>

@@ -41,8 +41,8 @@ export function Sessions({ isTeacher }) {
     }, [isTeacher]);
 
     /** @param {Session} session */
-    async function close({ key, name: given }) {
-        const name = sessionName({ name: given });
+    async function close({ key, name: storedName }) {
+        const name = sessionName({ name: storedName });
         const text = say('home.closeWhat');
         if (!(await question({ title: say('home.closeSession', { name }), text, action: say('home.close'), danger: true }))) return;
         await attempt(() => ask('DELETE', '/api/sessions/' + key));

@@ -43,12 +43,12 @@ export function Templates({ busy, most, isTeacher, onBegin }) {
         </div>
         <ul class="home-cards">
             ${templates.value.map(
-                (each, at) => html`<li key=${each.name}>
-                    <button type="button" class=${'card choice' + (at === 0 ? ' first' : '')} disabled=${busy || each.machines > most} onClick=${() => onBegin({ template: each.name })}>
-                        ${busy === each.name ? html`<span class="spinner" />` : html`<${Cells} managers=${each.managers} machines=${each.machines} />`}
-                        <strong>${each.text}</strong>
+                (template, at) => html`<li key=${template.name}>
+                    <button type="button" class=${'card choice' + (at === 0 ? ' first' : '')} disabled=${busy || template.machines > most} onClick=${() => onBegin({ template: template.name })}>
+                        ${busy === template.name ? html`<span class="spinner" />` : html`<${Cells} managers=${template.managers} machines=${template.machines} />`}
+                        <strong>${template.text}</strong>
                     </button>
-                    ${each.own && isTeacher && html`<${Button} icon="bin" bare small kind="quiet" label=${say('home.removeTemplate', { name: each.name })} onClick=${() => remove(each.name)} />`}
+                    ${template.own && isTeacher && html`<${Button} icon="bin" bare small kind="quiet" label=${say('home.removeTemplate', { name: template.name })} onClick=${() => remove(template.name)} />`}
                 </li>`,
             )}
         </ul>

@@ -16,7 +16,7 @@ export const studentName = kept('student.name', '');
 /** Null until the server has answered. */
 export function useMe() {
     useEffect(() => {
-        if (!me.value) attempt(() => ask('GET', '/api/me')).then((answer) => (me.value = answer ?? null));
+        if (!me.value) attempt(() => ask('GET', '/api/me')).then((response) => (me.value = response ?? null));
     }, []);
     return me;
 }
@@ -34,17 +34,17 @@ async function hasName() {
  * Creates a session, in a student's name if this is a student, or says why not.
  *
  * @param {string} path
- * @param {object} [wanted]
+ * @param {object} [desired]
  * @param {(message: string) => void} [onFull] shows that the host has no room
  * @returns {Promise<Session | undefined>}
  */
-export async function createSession(path, wanted = {}, onFull) {
+export async function createSession(path, desired = {}, onFull) {
     const isStudent = me.value?.role === 'student';
     if (isStudent && !(await hasName())) return undefined;
     const student = isStudent ? { id: studentId.value, name: studentName.value } : undefined;
     return attempt(async () => {
         try {
-            return await ask('POST', path, { ...wanted, student });
+            return await ask('POST', path, { ...desired, student });
         } catch (refusal) {
             if (!(refusal instanceof Refusal)) throw refusal;
             if (refusal.status === 507 && onFull) onFull(refusal.message);

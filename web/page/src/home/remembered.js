@@ -9,11 +9,11 @@ export const remembered = kept('sessions', /** @type {{ key: string, name: strin
 export function remember({ key, name }) {
     const before = remembered.peek();
     if (before[0]?.key === key) return;
-    remembered.value = [{ key, name }, ...before.filter((each) => each.key !== key)].slice(0, MOST);
+    remembered.value = [{ key, name }, ...before.filter((entry) => entry.key !== key)].slice(0, MOST);
 }
 
 /** @param {string} key */
 export function forget(key) {
-    remembered.value = remembered.peek().filter((each) => each.key !== key);
+    remembered.value = remembered.peek().filter((entry) => entry.key !== key);
     for (const name of ['pane.', 'panes.']) localStorage.removeItem('panal.' + name + key);
 }

@@ -106,14 +106,14 @@ export function Lesson({ session, live, run }) {
         if (session.machines.length) {
             /** @type {[string, string][]} */
             const options = [['new', say('lesson.machines.new')], ['these', say('lesson.machines.these')]];
-            const given = await question({
+            const formValues = await question({
                 title: say('lesson.machines', { title: localized(lesson.title) }),
                 text: say('lesson.machines.text'),
                 action: say('lesson.begin'),
                 fields: [{ name: 'machines', label: say('lesson.machines.which'), options }],
             });
-            if (!given) return;
-            machines = given.machines;
+            if (!formValues) return;
+            machines = formValues.machines;
         }
         setChoosing(false);
         await attempt(async () => {
@@ -136,7 +136,7 @@ export function Lesson({ session, live, run }) {
     const isDone = !step.verifies || passed.includes(at);
     const isLast = at === course.steps.length - 1;
     // A last page without a check of its own congratulates, which is true only when all checks have passed.
-    const open = isLast && !step.verifies ? course.steps.flatMap((each, number) => (each.verifies && !passed.includes(number) ? [number] : [])) : [];
+    const open = isLast && !step.verifies ? course.steps.flatMap((step, number) => (step.verifies && !passed.includes(number) ? [number] : [])) : [];
     return html`<section class="lesson" aria-label=${course.title}>
         <header>
             <div class="row">

@@ -33,9 +33,9 @@ async function open(scope, place, machines) {
     let [, host, port, path] = place.match(/^(\d)?\/?(\d+)?(.*)$/) ?? [];
     if (!port) {
         const fields = [{ name: 'port', label: say('lesson.port'), value: '80', pattern: '[0-9]+', required: true }];
-        const given = await question({ title: say('lesson.open'), action: say('lesson.open'), fields });
-        if (!given) return;
-        port = given.port;
+        const formValues = await question({ title: say('lesson.open'), action: say('lesson.open'), fields });
+        if (!formValues) return;
+        port = formValues.port;
     }
     const machine = machineOf('HOST' + (host || 1), machines);
     const answer = await attempt(() => ask('POST', `${scope}/machines/${machine}/ports/${port}`));
@@ -63,14 +63,14 @@ function lead(content, course, folder) {
 }
 
 /**
- * @param {{ text: string, course: string, folder: string, scope: string, machines: Machine[], run: Run }} given `folder`:
+ * @param {{ text: string, course: string, folder: string, scope: string, machines: Machine[], run: Run }} props `folder`:
  *     where the text lies among the courses
  */
-export function Text(given) {
+export function Text(props) {
     const place = useRef(/** @type {HTMLElement | null} */ (null));
-    const newest = useRef(given);
-    newest.current = given;
-    const names = given.machines.map((machine) => machine.name).join();
+    const newest = useRef(props);
+    newest.current = props;
+    const names = props.machines.map((machine) => machine.name).join();
 
     /** @param {import('./markdown.js').Block} piece */
     async function act({ text, action }) {
@@ -91,21 +91,21 @@ export function Text(given) {
     }
 
     useLayoutEffect(() => {
-        const { content, blocks } = read(given.text);
-        lead(content, given.course, given.folder);
+        const { content, blocks } = read(props.text);
+        lead(content, props.course, props.folder);
         for (const hole of content.querySelectorAll('[data-block]')) {
             const piece = blocks[Number(hole.getAttribute('data-block'))];
-            if (piece) hole.replaceWith(block(piece, given.machines, { act, copy }));
+            if (piece) hole.replaceWith(block(piece, props.machines, { act, copy }));
         }
         place.current?.replaceChildren(content);
-    }, [given.text, given.course, names]);
+    }, [props.text, props.course, names]);
 
     /** @param {MouseEvent} event */
     function follow(event) {
         const link = event.target instanceof Element && event.target.closest('a');
         if (!link || !link.href.startsWith(PORT)) return;
         event.preventDefault();
-        open(given.scope, link.href.slice(PORT.length), given.machines);
+        open(props.scope, link.href.slice(PORT.length), props.machines);
     }
 
     return html`<div class="lesson-text" ref=${place} onClick=${follow} />`;

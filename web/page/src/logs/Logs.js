@@ -90,8 +90,8 @@ export function Logs({ scope, picture, of }) {
     const leaving = useMemo(() => new AbortController(), []);
     useEffect(() => () => leaving.abort(), []);
     const { since, until } = span.value;
-    const wanted = { scope, sources: sourcesOf(picture, of), since, until };
-    const { lines, hasDropped, state, why, missing } = useLines(wanted, of.kind + of.id + of.name);
+    const desired = { scope, sources: sourcesOf(picture, of), since, until };
+    const { lines, hasDropped, state, why, missing } = useLines(desired, of.kind + of.id + of.name);
 
     /** Within a stack, its name says nothing. @param {Line} line */
     function shownAuthor(line) {
@@ -110,7 +110,7 @@ export function Logs({ scope, picture, of }) {
     }
     async function save() {
         isSaving.value = true;
-        const gap = await download(wanted, of.name, { whose: (from) => authorOf(from).name, explained }, leaving.signal).finally(() => (isSaving.value = false));
+        const gap = await download(desired, of.name, { whose: (from) => authorOf(from).name, explained }, leaving.signal).finally(() => (isSaving.value = false));
         if (gap) tell(say('logs.incomplete', { why: gap }), 'bad');
     }
     const mayLack = span.value.choice === 'latest' && lines.length >= FIRST_LINES;

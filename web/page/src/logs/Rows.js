@@ -40,7 +40,7 @@ export function Rows({ lines, authorOf, label, first, empty }) {
     const all = held.value ?? lines;
     let start = all.length;
     for (let room = pages.value * PAGE_CHARACTERS; start > 0 && room > 0; ) room -= Math.max(200, all[--start].text.length);
-    const shown = all.slice(start);
+    const visibleLines = all.slice(start);
 
     useLayoutEffect(() => {
         const element = place.current;
@@ -64,16 +64,16 @@ export function Rows({ lines, authorOf, label, first, empty }) {
     }
     const newest = held.value?.reduce((most, line) => Math.max(most, line.key), -1) ?? Infinity;
     const count = lines.filter((line) => line.key > newest).length;
-    const width = Math.min(32, Math.max(0, ...shown.map((line) => authorOf(line)?.name.length ?? 0)));
-    const days = shown.map(dayOf);
+    const width = Math.min(32, Math.max(0, ...visibleLines.map((line) => authorOf(line)?.name.length ?? 0)));
+    const days = visibleLines.map(dayOf);
     return html`<div class="logs-rows">
         <div class="logs-scroll ansi" role="log" aria-live="off" tabindex="0" aria-label=${label} ref=${place} onScroll=${onScroll} style=${{ '--author': width + 'ch' }}>
             ${start > 0 ? html`<p class="logs-note"><${Button} small label=${say('logs.earlier')} onClick=${showEarlier} /></p>` : first && html`<p class="logs-note">${first}</p>`}
-            ${shown.flatMap((line, at) => [
+            ${visibleLines.flatMap((line, at) => [
                 ...(days[at] === days[at - 1] ? [] : [html`<p class="logs-day" key=${days[at]}>${new Date(line.time).toLocaleDateString(language.value, { dateStyle: 'full' })}</p>`]),
                 html`<${Row} key=${line.key} line=${line} author=${authorOf(line)} />`,
             ])}
-            ${!shown.length && html`<p class="logs-note">${empty}</p>`}
+            ${!visibleLines.length && html`<p class="logs-note">${empty}</p>`}
         </div>
         ${held.value && html`<${Button} class="logs-resume" icon="down" label=${say('logs.follow')} onClick=${resume} />`}
         ${count > 0 && html`<span class="logs-new mark accent">${say('logs.new', { count })}</span>`}

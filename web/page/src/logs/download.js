@@ -10,19 +10,19 @@ const MOST_BYTES = 200e6;
 const BYTES_OF_A_LINE = 200;
 
 /**
- * @param {import('./reading.js').Wanted} wanted
+ * @param {import('./reading.js').Wanted} desired
  * @param {string} name
  * @param {{ whose: (from: import('./lines.js').Origin) => string, explained: (reason: string) => string }} wording
  * @param {AbortSignal} signal
  * @returns {Promise<string>} why the file is incomplete, which its name and first line say too; empty if it is complete
  */
-export async function download(wanted, name, { whose, explained }, signal) {
+export async function download(desired, name, { whose, explained }, signal) {
     const joining = openLines(Infinity);
     /** @type {import('./lines.js').Line[]} */
     const lines = [];
     const gaps = new Set();
     let bytes = 0;
-    await readOnce(wanted, '', signal, (message) => {
+    await readOnce(desired, '', signal, (message) => {
         if (!message.from) return void (message.alive || gaps.add(explained(message.missing)));
         const line = joining.take(message);
         if (line) lines.push(line);

@@ -38,9 +38,9 @@ export async function readOnce({ scope, sources, since, until }, more, signal, t
     let silence = watch();
     try {
         const path = `${scope}/logs?${sources}&since=${Math.max(0, Math.floor((since ?? 0) / 1000))}${more}`;
-        const answer = await fetch(path, { signal: AbortSignal.any([signal, stop.signal]), headers: authorization() });
-        if (!answer.ok || !answer.body) throw new Error((await answer.json()).message);
-        const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+        const response = await fetch(path, { signal: AbortSignal.any([signal, stop.signal]), headers: authorization() });
+        if (!response.ok || !response.body) throw new Error((await response.json()).message);
+        const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
         let rest = '';
         let restedAt = performance.now();
         for (let part = await reader.read(); !part.done; part = await reader.read()) {
@@ -76,11 +76,11 @@ export async function readOnce({ scope, sources, since, until }, more, signal, t
  * Follows logs until their range ends or the signal says so. After a break it asks for as many lines as the page keeps,
  * and skips those that it has.
  *
- * @param {() => Wanted} wanted asked anew for each connection
+ * @param {() => Wanted} desired asked anew for each connection
  * @param {{ line: (line: Line | null) => void, standing: (standing: Standing) => void }} tell `line`: null if one has grown or came again
  * @param {AbortSignal} signal
  */
-export function follow(wanted, tell, signal) {
+export function follow(desired, tell, signal) {
     const lines = openLines(LONGEST);
     let connection = new AbortController();
     let isFirst = true;
@@ -92,16 +92,16 @@ export function follow(wanted, tell, signal) {
 
     /** @returns {Promise<boolean>} whether the range is over */
     async function readFurther() {
-        const asked = wanted();
-        const isOver = Boolean(asked.until && asked.until <= Date.now());
+        const request = desired();
+        const isOver = Boolean(request.until && request.until <= Date.now());
         // The engine counts a tail from the log's end, not from that of the range.
-        const tail = asked.until ? 'all' : isFirst && !asked.since ? FIRST_LINES : MOST_LINES;
-        const since = Math.max(asked.since ?? 0, settled.sources === asked.sources ? settled.until : 0);
+        const tail = request.until ? 'all' : isFirst && !request.since ? FIRST_LINES : MOST_LINES;
+        const since = Math.max(request.since ?? 0, settled.sources === request.sources ? settled.until : 0);
         const startedAt = Date.now();
         const found = new Set();
         let beats = 0;
         lines.rewind();
-        await readOnce({ ...asked, since }, `&tail=${tail}&follow=${isOver ? 0 : 1}`, AbortSignal.any([signal, connection.signal]), (message) => {
+        await readOnce({ ...request, since }, `&tail=${tail}&follow=${isOver ? 0 : 1}`, AbortSignal.any([signal, connection.signal]), (message) => {
             if (message.from) {
                 isFirst = false;
                 return tell.line(lines.take(message));
@@ -110,7 +110,7 @@ export function follow(wanted, tell, signal) {
             else if (++beats > 1) waitMs = 500;
             // What was missing may be missing again in a moment.
             if (found.size || beats > 1) missing = [...found].slice(0, 5);
-            if (beats > 2 && !found.size) settled = { sources: asked.sources, until: message.alive - MARGIN_MS };
+            if (beats > 2 && !found.size) settled = { sources: request.sources, until: message.alive - MARGIN_MS };
             tell.standing({ state: isOver ? 'loading' : 'live', why: '', missing });
             return !isOver && found.size > 0 && Date.now() - startedAt > RETRY_MISSING_MS;
         });

@@ -30,7 +30,7 @@ export function Menu({ items, ...button }) {
     const id = useId();
     const list = useRef(/** @type {HTMLElement | null} */ (null));
     const opener = useRef(/** @type {HTMLElement | null} */ (null));
-    const entries = () => [...(list.current?.querySelectorAll('button:not(:disabled)') ?? [])].map((each) => /** @type {HTMLElement} */ (each));
+    const entries = () => [...(list.current?.querySelectorAll('button:not(:disabled)') ?? [])].map((button) => /** @type {HTMLElement} */ (button));
 
     /** @param {MouseEvent & { currentTarget: HTMLElement }} event */
     function open(event) {

@@ -11,8 +11,8 @@ const STEP = 16;
  */
 export function Split({ label, size, least, most, onSize, side, flat }) {
     const sign = side === 'start' ? 1 : -1;
-    /** @param {number} wanted */
-    const set = (wanted) => onSize(Math.round(Math.max(least, Math.min(most, wanted))));
+    /** @param {number} desired */
+    const set = (desired) => onSize(Math.round(Math.max(least, Math.min(most, desired))));
 
     /** @param {PointerEvent & { currentTarget: HTMLElement }} event */
     function grasp(event) {

@@ -26,9 +26,9 @@ export function question(question) {
     return new Promise((answer) => {
         open.value = {
             ...question,
-            answer(given) {
+            answer(result) {
                 open.value = null;
-                answer(given);
+                answer(result);
             },
         };
     });
@@ -82,17 +82,17 @@ function Field({ field, first }) {
 
 /** Where questions are asked: once, in the page's root. */
 export function Questions() {
-    const asked = open.value;
-    if (!asked) return null;
+    const openDialog = open.value;
+    if (!openDialog) return null;
     /** @param {FormData} form */
-    const submit = (form) => asked.answer(/** @type {Record<string, string>} */ (Object.fromEntries(form)));
-    return html`<${Dialog} key=${asked} title=${asked.title} onClose=${() => asked.answer(null)} onSubmit=${submit}>
-        ${asked.text && html`<p class="soft">${asked.text}</p>`}
-        ${asked.details}
-        ${asked.fields?.map((field, at) => html`<${Field} field=${field} first=${at === 0} />`)}
+    const submit = (form) => openDialog.answer(/** @type {Record<string, string>} */ (Object.fromEntries(form)));
+    return html`<${Dialog} key=${openDialog} title=${openDialog.title} onClose=${() => openDialog.answer(null)} onSubmit=${submit}>
+        ${openDialog.text && html`<p class="soft">${openDialog.text}</p>`}
+        ${openDialog.details}
+        ${openDialog.fields?.map((field, at) => html`<${Field} field=${field} first=${at === 0} />`)}
         <footer>
-            <${Button} label=${say('parts.cancel')} onClick=${() => asked.answer(null)} />
-            <${Button} type="submit" kind=${asked.danger ? 'danger' : 'main'} label=${asked.action} />
+            <${Button} label=${say('parts.cancel')} onClick=${() => openDialog.answer(null)} />
+            <${Button} type="submit" kind=${openDialog.danger ? 'danger' : 'main'} label=${openDialog.action} />
         </footer>
     <//>`;
 }

@@ -14,13 +14,13 @@ const toasts = signal(/** @type {Toast[]} */ ([]));
 
 /** @param {Toast} toast */
 function dismiss(toast) {
-    toasts.value = toasts.value.filter((each) => each !== toast);
+    toasts.value = toasts.value.filter((other) => other !== toast);
 }
 
 /** Tells the reader something. It goes away by itself. @param {string} text @param {Toast['kind']} [kind] */
 export function tell(text, kind = 'plain') {
     const toast = { text: withoutKeys(text), kind };
-    toasts.value = [...toasts.value.filter((each) => each.text !== toast.text), toast].slice(-5);
+    toasts.value = [...toasts.value.filter((other) => other.text !== toast.text), toast].slice(-5);
     // It stays under the pointer of somebody who reads or copies it.
     const leave = () => (document.querySelector('.toast:hover') ? setTimeout(leave, 1000) : dismiss(toast));
     setTimeout(leave, READ_MS[kind]);
@@ -46,14 +46,14 @@ export async function attempt(work) {
 /** Where they are shown: once, in the page's root. */
 export function Toasts() {
     const place = useRef(/** @type {HTMLElement | null} */ (null));
-    const shown = toasts.value;
+    const visibleToasts = toasts.value;
     useEffect(() => {
         // As a popover, opened anew, they stand before an open dialog too.
         if (place.current?.matches(':popover-open')) place.current.hidePopover();
-        if (shown.length) place.current?.showPopover();
-    }, [shown]);
+        if (visibleToasts.length) place.current?.showPopover();
+    }, [visibleToasts]);
     return html`<div class="toasts" popover="manual" ref=${place} role="status" aria-live="polite">
-        ${shown.map(
+        ${visibleToasts.map(
             (toast) => html`<div class=${'toast ' + toast.kind}>
                 <p>${toast.text}</p>
                 <${Button} icon="close" bare small kind="quiet" label=${say('parts.dismiss')} onClick=${() => dismiss(toast)} />

@@ -76,8 +76,8 @@ export function Machines({ view }) {
     const picture = view.found.value;
     const scenes = useRef(/** @type {{ shown?: Scene, next?: Scene }} */ ({}));
     useLayoutEffect(() => {
-        const { shown, next } = scenes.current;
-        if (drawing.current && shown && next) showMoves(drawing.current, shown, next);
+        const { shown: currentScene, next } = scenes.current;
+        if (drawing.current && currentScene && next) showMoves(drawing.current, currentScene, next);
         scenes.current.shown = next;
     });
     if (!picture || !width.value) return html`<div class="hosts" ref=${place} />`;

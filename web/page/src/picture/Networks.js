@@ -13,7 +13,7 @@ const LINE = 40;
 
 /** The others on the networks of a service. @param {ClusterService[]} services @param {ClusterService} one */
 export function peersOf(services, one) {
-    return services.filter((each) => each !== one && each.networks.some((id) => one.networks.includes(id)));
+    return services.filter((peer) => peer !== one && peer.networks.some((id) => one.networks.includes(id)));
 }
 
 /** @param {Picture} picture @param {ClusterService[]} services */
@@ -55,7 +55,7 @@ function Wires({ view, picture, services }) {
 
     /** @param {ClusterService} service @param {number} at */
     function serviceOf(service, at) {
-        const peers = peersOf(all, service).map((each) => each.name).join(', ');
+        const peers = peersOf(all, service).map((peer) => peer.name).join(', ');
         const places = service.networks.flatMap((id) => yOf.get(id) ?? []);
         const middle = (STEP - 12) / 2;
         return html`<g

@@ -47,12 +47,12 @@ export function TableView({ view }) {
         <//>
         <${Table} caption="services" heads=${['name', 'state', 'running', 'image', 'networks']}>
             ${servicesInOrder(picture).map(
-                (each) => html`<tr key=${each.id}>
-                    ${name('service', each.id, each.name)}
-                    <td><span class=${'mark ' + conditionOf(each)[0]}>${conditionOf(each)[1]}</span></td>
-                    <td>${each.running}/${each.wanted}</td>
-                    <td class="mono">${each.image}</td>
-                    <td>${each.networks.map((id) => picture.networks.get(id)?.name ?? id).join(', ')}</td>
+                (entry) => html`<tr key=${entry.id}>
+                    ${name('service', entry.id, entry.name)}
+                    <td><span class=${'mark ' + conditionOf(entry)[0]}>${conditionOf(entry)[1]}</span></td>
+                    <td>${entry.running}/${entry.wanted}</td>
+                    <td class="mono">${entry.image}</td>
+                    <td>${entry.networks.map((id) => picture.networks.get(id)?.name ?? id).join(', ')}</td>
                 </tr>`,
             )}
         <//>

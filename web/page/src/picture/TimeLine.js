@@ -60,7 +60,7 @@ export function TimeLine({ decisions, live, view }) {
         isPlaying.value = false;
         view.time.value = newest - to < 1000 ? null : to;
     }
-    const said = eventAt(events, time ?? newest);
+    const currentEvent = eventAt(events, time ?? newest);
     const place = (/** @type {string} */ at) => (100 * (Date.parse(at) - oldest)) / (newest - oldest);
     return html`<section class="time-line" aria-label=${say('picture.timeLine')}>
         <${Button} icon=${isPlaying.value ? 'pause' : 'play'} bare small kind="quiet" label=${say(isPlaying.value ? 'picture.pause' : 'picture.play')} onClick=${play} />
@@ -80,6 +80,6 @@ export function TimeLine({ decisions, live, view }) {
         <button type="button" class=${'time-now mark ' + (time === null ? fresh.kind : 'accent')} title=${time === null ? fresh.why : say('picture.follow')} aria-pressed=${String(time === null)} onClick=${follow}>
             ${time === null ? fresh.text : clock(time) + ' → ' + say('picture.live')}
         </button>
-        <p class="time-said soft clip" title=${said && eventText(said)}>${said && html`<time>${clock(said.at)}</time> ${eventText(said)}`}</p>
+        <p class="time-said soft clip" title=${currentEvent && eventText(currentEvent)}>${currentEvent && html`<time>${clock(currentEvent.at)}</time> ${eventText(currentEvent)}`}</p>
     </section>`;
 }

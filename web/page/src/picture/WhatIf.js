@@ -28,11 +28,11 @@ const listOf = ({ Consequences: all = [] }) =>
 
 /** A section of a node's page. @param {{ scope: string, node: ClusterNode }} given */
 export function IfItDies({ scope, node }) {
-    const answer = useAnswer(`${scope}/nodes/${node.id}/what-if`, [node.availability, node.role], EVERY_MS);
-    if (answer.value ? !answer.value.Consequences : !answer.failure) return null;
+    const response = useAnswer(`${scope}/nodes/${node.id}/what-if`, [node.availability, node.role], EVERY_MS);
+    if (response.value ? !response.value.Consequences : !response.failure) return null;
     /** @param {Forecast} forecast */
-    const shown = (forecast) => html`<p>${say(forecast.Survives ? 'picture.whatIf.survives' : 'picture.whatIf.fails')} ${forecast.Partial && say('picture.whatIf.partial')}</p>${listOf(forecast)}`;
-    return html`<${Section} title=${say('picture.whatIf.title')}><${Answered} answer=${answer}>${shown}<//><//>`;
+    const renderForecast = (forecast) => html`<p>${say(forecast.Survives ? 'picture.whatIf.survives' : 'picture.whatIf.fails')} ${forecast.Partial && say('picture.whatIf.partial')}</p>${listOf(forecast)}`;
+    return html`<${Section} title=${say('picture.whatIf.title')}><${Answered} answer=${response}>${renderForecast}<//><//>`;
 }
 
 /** For the question before a drain. @param {{ scope: string, id: string }} given */

@@ -16,8 +16,8 @@ import { IfDrained } from './WhatIf.js';
  * @param {(value: string) => Promise<unknown>} deed
  */
 async function withValue(title, field, deed) {
-    const given = await question({ title, action: say('picture.change'), fields: [{ name: 'value', required: true, ...field }] });
-    if (given) await attempt(() => deed(given.value));
+    const formValues = await question({ title, action: say('picture.change'), fields: [{ name: 'value', required: true, ...field }] });
+    if (formValues) await attempt(() => deed(formValues.value));
 }
 
 /** @param {string} key of the action's word; the question's keys end with `Ask` and `What` @param {string} name @param {() => Promise<unknown>} deed @param {unknown} [details] */

@@ -4,14 +4,14 @@
 const HUES = [250, 150, 300, 200, 110, 275, 175, 225];
 
 /** @type {Map<string, number>} */
-const given = new Map();
+const assignedColours = new Map();
 
 /** @param {string} service its id */
 export function hueOf(service) {
-    const known = given.get(service);
+    const known = assignedColours.get(service);
     if (known !== undefined) return known;
-    const hue = HUES[given.size % HUES.length];
-    given.set(service, hue);
+    const hue = HUES[assignedColours.size % HUES.length];
+    assignedColours.set(service, hue);
     return hue;
 }
 

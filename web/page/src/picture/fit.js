@@ -21,9 +21,9 @@ export function fit(text, width, font, more) {
     const before = known.get(key);
     if (before !== undefined) return before;
     if (known.size > MOST_KNOWN) known.clear();
-    const shown = cut(text, (each) => widthOf(each, font) <= width, more);
-    known.set(key, shown);
-    return shown;
+    const truncated = cut(text, (prefix) => widthOf(prefix, font) <= width, more);
+    known.set(key, truncated);
+    return truncated;
 }
 
 /** @param {string} text @param {keyof typeof FONTS} font */

@@ -14,21 +14,21 @@ export function neighbour(from, key) {
     if (!direction || !svg) return null;
     const [right, down] = direction;
     // A machine is taken by its name, which stands at its top.
-    const place = (/** @type {Element} */ each) => {
-        const box = each.getBoundingClientRect();
+    const place = (/** @type {Element} */ element) => {
+        const box = element.getBoundingClientRect();
         return { x: box.x + Math.min(box.width, 40) / 2, y: box.y + 8 };
     };
     const here = place(from);
     let nearest = null;
     let least = Infinity;
-    for (const each of svg.querySelectorAll('[role=button]')) {
-        const there = place(each);
+    for (const element of svg.querySelectorAll('[role=button]')) {
+        const there = place(element);
         const along = (there.x - here.x) * right + (there.y - here.y) * down;
         const aside = Math.abs((there.x - here.x) * down) + Math.abs((there.y - here.y) * right);
         const distance = along + 3 * aside;
-        if (each !== from && along > 2 && distance < least) {
+        if (element !== from && along > 2 && distance < least) {
             least = distance;
-            nearest = each;
+            nearest = element;
         }
     }
     return /** @type {SVGElement | null} */ (nearest);

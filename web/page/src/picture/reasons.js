@@ -101,8 +101,8 @@ const REASONS = [
 
 const HOLE = /(\{[*"]?\})/;
 
-const KNOWN = REASONS.map(([said, es, en]) => {
-    const parts = said.split(HOLE);
+const KNOWN = REASONS.map(([source, es, en]) => {
+    const parts = source.split(HOLE);
     const pattern = parts.map((part, at) => (at % 2 === 0 ? part.replace(/[()]/g, '\\$&') : part === '{}' ? '(\\S+)' : '(.+)'));
     const same = parts.map((part, at) => (at % 2 === 0 ? part : '$' + (at + 1) / 2));
     return { pattern: new RegExp(`^${pattern.join('')}$`, 's'), holes: parts.filter((_, at) => at % 2), es, en: en ?? same.join('') };

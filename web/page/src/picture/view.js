@@ -34,7 +34,7 @@ export function openView(live) {
         const all = picture.value;
         const words = search.value.trim().toLowerCase();
         if (!all || !words) return all;
-        const services = new Map([...all.services].filter(([, each]) => each.name.toLowerCase().includes(words)));
+        const services = new Map([...all.services].filter(([, service]) => service.name.toLowerCase().includes(words)));
         return { ...all, services, tasks: new Map([...all.tasks].filter(([, task]) => services.has(task.service))) };
     });
     /** The service that is chosen, by itself or by one of its tasks. */

@@ -38,7 +38,7 @@ function stateOf(route) {
 
 /** @param {{ cluster: Cluster }} given */
 export function Routes({ cluster }) {
-    const answer = useRoutes(cluster, 5000);
+    const response = useRoutes(cluster, 5000);
     const title = say('dashboard.section.routes');
     /** @type {import('../dashboard/Table.js').Column<Route>[]} */
     const columns = [
@@ -56,6 +56,6 @@ export function Routes({ cluster }) {
         html`${nodes.length > 0 && html`<div class="troubles">${nodeTroubles(cluster, nodes).map(({ text, ...card }) => html`<${TroubleCard} ...${card}><p>${text}</p><//>`)}</div>`}
             <${Table} label=${title} rows=${routes} columns=${columns} keyOf=${(/** @type {Route} */ route) => route.name + ' ' + route.service} empty=${say('routes.none')} searchable />`;
     return html`<${Page} title=${title}>
-        ${cluster.picture.nodes.size ? html`<${Answered} answer=${answer}>${table}<//>` : html`<${Missing} text=${say('picture.none')} />`}
+        ${cluster.picture.nodes.size ? html`<${Answered} answer=${response}>${table}<//>` : html`<${Missing} text=${say('picture.none')} />`}
     <//>`;
 }

@@ -43,8 +43,8 @@ export function Form({ cluster, kind, former }) {
     const failure = useSignal('');
     const made = useSignal('');
     // The new version is in the list before the rotation ends, and must not count as the former one.
-    const shown = useRef(former);
-    if (!isBusy.value) shown.current = former;
+    const displayedVersion = useRef(former);
+    if (!isBusy.value) displayedVersion.current = former;
     useUnsaved(!isBusy.value && text.value !== first ? former?.stored.Spec.Name || name.value || say(kind + '.new') : '');
     useEffect(() => void (made.value && go(cluster.link(kind, made.value))), [made.value]);
 
@@ -69,7 +69,7 @@ export function Form({ cluster, kind, former }) {
     }
     return html`<form class="secret-form card" onSubmit=${submit}>
         ${former
-            ? html`<${Consequences} kind=${kind} ...${shown.current} />`
+            ? html`<${Consequences} kind=${kind} ...${displayedVersion.current} />`
             : html`<label class="field">
                   <span>${say('picture.name')}</span>
                   <input class="input" required autocomplete="off" maxlength="64" pattern=${'[A-Za-z0-9]([\\w.\\-]*[A-Za-z0-9])?'} title=${say('secrets.nameRule')} value=${name.value} onInput=${(/** @type {any} */ event) => (name.value = event.currentTarget.value)} />

@@ -12,7 +12,7 @@ import { plainName, stackOf, usesIn } from './versions.js';
 /** @typedef {import('./versions.js').Stored} Stored */
 
 /** @param {Given & { store: import('./store.js').Store, shown: Stored[], searchable?: boolean }} given */
-export function StoredTable({ cluster, kind, store: { all, services }, shown, searchable }) {
+export function StoredTable({ cluster, kind, store: { all, services }, shown: visibleFiles, searchable }) {
     /** @type {Map<string, Set<string>>} */
     const users = new Map();
     for (const { Spec } of services) {
@@ -20,7 +20,7 @@ export function StoredTable({ cluster, kind, store: { all, services }, shown, se
     }
     const family = (/** @type {Stored} */ stored) => stackOf(stored) + '/' + plainName(stored);
     const newest = new Map(all.toSorted((one, other) => Date.parse(one.CreatedAt) - Date.parse(other.CreatedAt)).map((stored) => [family(stored), stored]));
-    const rows = shown.map((stored) => ({ stored, name: stored.Spec.Name, users: [...(users.get(stored.Spec.Name) ?? [])].sort(), isEarlier: newest.get(family(stored)) !== stored }));
+    const rows = visibleFiles.map((stored) => ({ stored, name: stored.Spec.Name, users: [...(users.get(stored.Spec.Name) ?? [])].sort(), isEarlier: newest.get(family(stored)) !== stored }));
     /** @type {import('../dashboard/Table.js').Column<(typeof rows)[number]>[]} */
     const columns = [
         {
@@ -46,9 +46,9 @@ export function StoredTable({ cluster, kind, store: { all, services }, shown, se
 
 /** @param {Given} given */
 export function List({ cluster, kind }) {
-    const answer = useStore(cluster, kind);
+    const response = useStore(cluster, kind);
     return html`<${Page} title=${say('dashboard.section.' + kind)} actions=${html`<a class="button main" href=${cluster.link(kind, '+')}><${Icon} name="add" />${say(kind + '.new')}</a>`}>
-        <${Answered} answer=${answer}>
+        <${Answered} answer=${response}>
             ${(/** @type {import('./store.js').Store} */ store) => html`<${StoredTable} cluster=${cluster} kind=${kind} store=${store} shown=${store.all} searchable />`}
         <//>
     <//>`;

@@ -51,9 +51,9 @@ function StoredActions({ cluster, kind, stored, store: { all, services } }) {
 
 /** @param {Given & { name: string, tab: string }} given */
 function Known({ cluster, kind, name, tab }) {
-    const answer = useStore(cluster, kind);
-    const stored = answer.value?.all.find((each) => each.Spec.Name === name);
-    const versions = stored && answer.value ? versionsOf(stored, answer.value.all) : [];
+    const response = useStore(cluster, kind);
+    const stored = response.value?.all.find((candidate) => candidate.Spec.Name === name);
+    const versions = stored && response.value ? versionsOf(stored, response.value.all) : [];
     const isRotating = tab === 'rotate' && stored && !isManaged(stored);
     /** @param {Store} store */
     function content(store) {
@@ -69,7 +69,7 @@ function Known({ cluster, kind, name, tab }) {
         ];
         return html`${isManaged(stored) && html`<p class="notice">${say('secrets.managed')}</p>`}
             <${Facts} of=${facts} />
-            <${Users} cluster=${cluster} kind=${kind} store=${store} versions=${versions} onChanged=${answer.again} />
+            <${Users} cluster=${cluster} kind=${kind} store=${store} versions=${versions} onChanged=${response.again} />
             ${kind === 'configs' && html`<${Content} config=${stored} />`}
             ${versions.length > 1 && html`<${Section} title=${say('secrets.versions')}><${StoredTable} cluster=${cluster} kind=${kind} store=${store} shown=${versions} /><//>`}`;
     }
@@ -77,15 +77,15 @@ function Known({ cluster, kind, name, tab }) {
         title=${isRotating ? say('secrets.newVersion') : name}
         above=${[[say('dashboard.section.' + kind), cluster.link(kind)], ...(isRotating ? [[name, cluster.link(kind, name)]] : [])]}
         mark=${!isRotating && stored && stored !== versions[0] && html`<span class="mark">${say('secrets.earlier')}</span>`}
-        actions=${stored && !isRotating && cluster.rights.deploys(stackOf(stored)) && html`<${StoredActions} cluster=${cluster} kind=${kind} stored=${stored} store=${answer.value} />`}
+        actions=${stored && !isRotating && cluster.rights.deploys(stackOf(stored)) && html`<${StoredActions} cluster=${cluster} kind=${kind} stored=${stored} store=${response.value} />`}
     >
-        <${Answered} answer=${answer}>${content}<//>
+        <${Answered} answer=${response}>${content}<//>
     <//>`;
 }
 
-/** @param {Given & { name: string, tab: string }} given */
-export function One(given) {
-    const { cluster, kind, name } = given;
-    if (name !== '+') return html`<${Known} ...${given} />`;
+/** @param {Given & { name: string, tab: string }} props */
+export function One(props) {
+    const { cluster, kind, name } = props;
+    if (name !== '+') return html`<${Known} ...${props} />`;
     return html`<${Page} title=${say(kind + '.new')} above=${[[say('dashboard.section.' + kind), cluster.link(kind)]]}><${Form} cluster=${cluster} kind=${kind} /><//>`;
 }

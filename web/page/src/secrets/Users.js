@@ -67,11 +67,11 @@ export function Users({ cluster, kind, store, versions, onChanged }) {
         },
     ];
     if (isRotated) columns.push({ label: say('secrets.version'), value: (row) => [...new Set(row.uses.map((use) => use.name))].join(', ') });
-    const told = isRotated && tasks.value ? KINDS.filter(([progress]) => named(progress) && (progress !== 'done' || rows.every((row) => row.progress === 'done'))) : [];
+    const statusKinds = isRotated && tasks.value ? KINDS.filter(([progress]) => named(progress) && (progress !== 'done' || rows.every((row) => row.progress === 'done'))) : [];
     const canGoOn = isRotated && named('behind', 'rolledBack');
     return html`<${Section} title=${say('secrets.usedBy')} actions=${canGoOn && html`<${Button} kind="main" busy=${isBusy.value} label=${say('secrets.continue')} onClick=${goOn} />`}>
         ${tasks.failure && html`<p class="notice bad" role="alert">${tasks.failure}</p>`}
-        ${told.map(([progress, mark]) => html`<p key=${progress} class=${'notice ' + mark} role="status">${say('secrets.progress.' + progress, { name: names[0], names: named(progress) })}</p>`)}
+        ${statusKinds.map(([progress, mark]) => html`<p key=${progress} class=${'notice ' + mark} role="status">${say('secrets.progress.' + progress, { name: names[0], names: named(progress) })}</p>`)}
         <${Table} label=${say('secrets.usedBy')} rows=${rows} columns=${columns} keyOf=${(/** @type {{ id: string }} */ row) => row.id} empty=${say('secrets.noUsers')} />
     <//>`;
 }

@@ -5,6 +5,6 @@ import { One } from './One.js';
 
 /** @param {import('./versions.js').Kind} kind */
 export const pagesOf = (kind) => ({
-    All: (/** @type {object} */ given) => html`<${List} kind=${kind} ...${given} />`,
-    One: (/** @type {object} */ given) => html`<${One} kind=${kind} ...${given} />`,
+    All: (/** @type {object} */ props) => html`<${List} kind=${kind} ...${props} />`,
+    One: (/** @type {object} */ props) => html`<${One} kind=${kind} ...${props} />`,
 });

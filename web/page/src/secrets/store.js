@@ -21,7 +21,7 @@ export function useStore({ scope, picture }, kind) {
     return {
         value: all.value && services.value && { all: all.value.filter(isOwn), services: services.value },
         failure: all.failure || services.failure,
-        again: () => [all, services].forEach((answer) => answer.again()),
+        again: () => [all, services].forEach((response) => response.again()),
     };
 }
 
@@ -35,11 +35,11 @@ export function useStore({ scope, picture }, kind) {
  * @param {Store} store
  */
 export async function handOut(scope, kind, version, { all, services }) {
-    const others = versionsOf(version, all).filter((each) => each.ID !== version.ID);
+    const others = versionsOf(version, all).filter((candidate) => candidate.ID !== version.ID);
     /** @param {any} spec */
     function change(spec) {
         for (const use of usesIn(kind, spec.TaskTemplate, all)) {
-            if (others.some((each) => each.Spec.Name === use.name)) use.change(version);
+            if (others.some((candidate) => candidate.Spec.Name === use.name)) use.change(version);
         }
     }
     for (const user of usersOf(kind, others, services, all)) {

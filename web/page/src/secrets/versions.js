@@ -22,14 +22,14 @@ export const isManaged = ({ Spec }) => Boolean(Spec.Driver?.Name) || Object.keys
 
 /** The newest first. @param {Stored} stored @param {Stored[]} all */
 export const versionsOf = (stored, all) =>
-    all.filter((each) => plainName(each) === plainName(stored) && stackOf(each) === stackOf(stored)).sort((one, other) => Date.parse(other.CreatedAt) - Date.parse(one.CreatedAt));
+    all.filter((candidate) => plainName(candidate) === plainName(stored) && stackOf(candidate) === stackOf(stored)).sort((one, other) => Date.parse(other.CreatedAt) - Date.parse(one.CreatedAt));
 
 /** The spec of the next version, without its content. @param {Stored} stored @param {Stored[]} all */
 export function nextVersion(stored, all) {
     const versions = versionsOf(stored, all);
     const named = (/** @type {number} */ number) => plainName(stored).slice(0, LONGEST_NAME - `_v${number}`.length) + `_v${number}`;
-    let number = 1 + Math.max(1, ...versions.map((each) => (each.Spec.Labels?.[VERSION_OF] && Number(each.Spec.Name.match(/_v(\d{1,6})$/)?.[1])) || 0));
-    while (all.some((each) => each.Spec.Name === named(number))) number++;
+    let number = 1 + Math.max(1, ...versions.map((candidate) => (candidate.Spec.Labels?.[VERSION_OF] && Number(candidate.Spec.Name.match(/_v(\d{1,6})$/)?.[1])) || 0));
+    while (all.some((candidate) => candidate.Spec.Name === named(number))) number++;
     return { Name: named(number), Labels: { ...stored.Spec.Labels, [VERSION_OF]: plainName(stored) }, Templating: stored.Spec.Templating };
 }
 
@@ -53,7 +53,7 @@ export function usesIn(kind, template, all) {
     const saved = kind === 'secrets' ? (container.Mounts ?? []).filter((mount) => mount.VolumeOptions?.Labels?.[REPOSITORY]) : [];
     const repositories = saved.map(({ Source, VolumeOptions: { Labels } }) => {
         const [ofStack, written] = [`${Labels[STACK]}_${Labels[REPOSITORY].trim()}`, Labels[REPOSITORY].trim()];
-        return { name: all.some((each) => each.Spec.Name === ofStack) ? ofStack : written, volume: Source, change: (/** @type {Stored} */ to) => void (Labels[REPOSITORY] = to.Spec.Name) };
+        return { name: all.some((candidate) => candidate.Spec.Name === ofStack) ? ofStack : written, volume: Source, change: (/** @type {Stored} */ to) => void (Labels[REPOSITORY] = to.Spec.Name) };
     });
     return [...files, ...repositories];
 }
@@ -66,7 +66,7 @@ export function usersOf(kind, versions, services, all) {
             name: /** @type {string} */ (service.Spec.Name),
             stack: stackOf(service),
             isJob: Boolean(service.Spec.Mode?.ReplicatedJob || service.Spec.Mode?.GlobalJob),
-            uses: usesIn(kind, service.Spec.TaskTemplate, all).filter((use) => versions.some((each) => each.Spec.Name === use.name)),
+            uses: usesIn(kind, service.Spec.TaskTemplate, all).filter((use) => versions.some((candidate) => candidate.Spec.Name === use.name)),
         }))
         .filter((user) => user.uses.length);
 }
@@ -74,14 +74,14 @@ export function usersOf(kind, versions, services, all) {
 /**
  * How far a service has come with the newest version. Its tasks decide: a spec changes before its update begins.
  *
- * @param {string[]} wanted the versions in its spec
+ * @param {string[]} desired the versions in its spec
  * @param {string[]} running those in its tasks that have not ended
  * @param {string} newest
  * @param {Pick<ClusterService, 'condition' | 'update'> | undefined} service
  * @returns {'behind' | 'rolledBack' | 'failing' | 'updating' | 'done'}
  */
-export function progressOf(wanted, running, newest, service) {
-    if (wanted.some((name) => name !== newest)) return service?.update.startsWith('rollback') ? 'rolledBack' : 'behind';
+export function progressOf(desired, running, newest, service) {
+    if (desired.some((name) => name !== newest)) return service?.update.startsWith('rollback') ? 'rolledBack' : 'behind';
     if (service && ['paused', 'crashing', 'failed'].includes(service.condition)) return 'failing';
     return running.some((name) => name !== newest) || !service || ['updating', 'starting', 'waiting', 'degraded'].includes(service.condition) ? 'updating' : 'done';
 }

@@ -17,7 +17,7 @@ export function Empty({ session }) {
         <h2>${say('session.empty')}</h2>
         <p class="soft">${say('session.emptyWhat')}</p>
         <div class="waiting-choices">
-            ${templates.value.map((each) => html`<button type="button" class="button" disabled=${each.machines > session.limit} onClick=${() => form(each.name)}>${each.text}</button>`)}
+            ${templates.value.map((template) => html`<button type="button" class="button" disabled=${template.machines > session.limit} onClick=${() => form(template.name)}>${template.text}</button>`)}
         </div>
     </div>`;
 }

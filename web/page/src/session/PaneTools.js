@@ -8,7 +8,7 @@ import { isNarrow } from './layout.js';
 
 /** @param {{ session: Session, desk: import('./desk.js').Desk }} given */
 export function PaneTools({ session, desk }) {
-    const pane = desk.panes.value.find((each) => each.id === desk.chosen.value);
+    const pane = desk.panes.value.find((candidate) => candidate.id === desk.chosen.value);
     const machine = pane?.machine ?? '';
     const isGrid = desk.layout.value === 'grid';
     const shell = () => desk.shell(desk.chosen.value);

@@ -27,7 +27,7 @@ export function Panes({ session, desk, isShown }) {
         ${desk.isToAll.value && html`<div class="notice accent" role="status"><${Icon} name="all" />${say('pane.isToAll')}</div>`}
         <div class=${'panes-body' + (isGrid ? ' grid' : '')}>
             ${panes.map((pane) => {
-                const machine = session.machines.find((each) => each.name === pane.machine);
+                const machine = session.machines.find((candidate) => candidate.name === pane.machine);
                 if (!machine) return null;
                 const isSeen = isGrid || pane.id === desk.chosen.value;
                 return html`<${Pane} key=${pane.id} pane=${pane} machine=${machine} session=${session} desk=${desk} isSeen=${isSeen} hasHead=${isGrid} />`;

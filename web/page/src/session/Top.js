@@ -31,15 +31,15 @@ async function retry(session) {
 
 /** @param {Session} session */
 async function save(session) {
-    const given = await question({
+    const formValues = await question({
         title: say('session.save'),
         text: say('session.saveWhat'),
         action: say('session.saveAction'),
         fields: [{ name: 'name', label: say('session.templateName'), required: true, pattern: '[a-z0-9][a-z0-9\\-]{0,62}', hint: say('session.nameHint') }],
     });
-    if (!given) return;
-    const saved = await attempt(() => ask('POST', `/api/sessions/${session.key}/template`, given));
-    if (saved) tell(say('session.saved', { name: given.name }), 'good');
+    if (!formValues) return;
+    const saved = await attempt(() => ask('POST', `/api/sessions/${session.key}/template`, formValues));
+    if (saved) tell(say('session.saved', { name: formValues.name }), 'good');
 }
 
 /** @param {Session} session @param {boolean} isTeacher */

@@ -27,7 +27,7 @@ export function openDesk(key) {
     const awaited = new Map();
 
     /** A machine that is being made, whose terminal shall be shown. */
-    let wanted = '';
+    let desired = '';
     /** Nothing was opened yet: the first machine's terminal comes by itself. */
     let isFresh = panes.peek().length === 0;
 
@@ -41,9 +41,9 @@ export function openDesk(key) {
     function show(next) {
         const open = panes.peek();
         isFresh = false;
-        if (!open.some((each) => each.id === next.id)) {
+        if (!open.some((candidate) => candidate.id === next.id)) {
             // A machine's panes lie side by side.
-            const after = open.findLastIndex((each) => each.machine === next.machine);
+            const after = open.findLastIndex((candidate) => candidate.machine === next.machine);
             panes.value = after < 0 ? [...open, next] : open.toSpliced(after + 1, 0, next);
         }
         choose(next.id);
@@ -64,38 +64,38 @@ export function openDesk(key) {
         /** @param {string} machine */
         terminal: (machine) => show(pane(machine, 'terminal', 1)),
         /** Shows a machine's terminal once it runs. @param {string} machine */
-        awaitTerminal: (machine) => void (wanted = machine),
+        awaitTerminal: (machine) => void (desired = machine),
         /** @param {string} machine */
         files: (machine) => show(pane(machine, 'files', 1)),
         /** @param {string} machine */
         another(machine) {
-            const taken = panes.value.filter((each) => each.machine === machine && each.kind === 'terminal');
+            const taken = panes.value.filter((candidate) => candidate.machine === machine && candidate.kind === 'terminal');
             let number = 1;
-            while (taken.some((each) => each.number === number)) number++;
+            while (taken.some((candidate) => candidate.number === number)) number++;
             show(pane(machine, 'terminal', number));
         },
         /** @param {string} id */
         async close(id) {
             if (!(await mayLeave(id))) return;
-            const at = panes.value.findIndex((each) => each.id === id);
-            panes.value = panes.value.filter((each) => each.id !== id);
+            const at = panes.value.findIndex((candidate) => candidate.id === id);
+            panes.value = panes.value.filter((candidate) => candidate.id !== id);
             if (chosen.value === id) choose(panes.value[Math.min(at, panes.value.length - 1)]?.id ?? '');
         },
         /** Follows the machines: what belongs to those that are gone is closed. @param {Machine[]} machines */
         follow(machines) {
-            const left = panes.peek().filter((each) => machines.some((machine) => machine.name === each.machine));
+            const left = panes.peek().filter((candidate) => machines.some((machine) => machine.name === candidate.machine));
             if (left.length < panes.peek().length) panes.value = left;
-            if (!left.some((each) => each.id === chosen.peek())) chosen.value = left[0]?.id ?? '';
+            if (!left.some((candidate) => candidate.id === chosen.peek())) chosen.value = left[0]?.id ?? '';
             if (!machines.length) isFresh = true;
             const first = machines.find((machine) => machine.state !== 'failed');
-            const next = machines.find((machine) => machine.name === wanted) ?? (isFresh ? first : undefined);
+            const next = machines.find((machine) => machine.name === desired) ?? (isFresh ? first : undefined);
             if (next?.state !== 'running') return;
-            wanted = '';
+            desired = '';
             show(pane(next.name, 'terminal', 1));
         },
         /** @param {'next' | 'previous'} way */
         step(way) {
-            const at = panes.value.findIndex((each) => each.id === chosen.value);
+            const at = panes.value.findIndex((candidate) => candidate.id === chosen.value);
             const next = panes.value.at((at + (way === 'next' ? 1 : -1)) % panes.value.length);
             if (next) choose(next.id);
         },

@@ -29,9 +29,9 @@ async function cause(session, machine, kind) {
     if (range) {
         const [value, min, max] = range;
         const field = { name: 'value', label: say(`fault.${kind}.value`), type: 'number', value: String(value), min, max, required: true };
-        const given = await question({ title: `${say('fault.' + kind)}: ${machine.name}`, action: say('fault.do'), fields: [field] });
-        if (!given) return;
-        fault.value = Number(given.value);
+        const formValues = await question({ title: `${say('fault.' + kind)}: ${machine.name}`, action: say('fault.do'), fields: [field] });
+        if (!formValues) return;
+        fault.value = Number(formValues.value);
     }
     await attempt(() => ask('POST', path(session, machine), fault));
 }

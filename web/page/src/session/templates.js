@@ -8,7 +8,7 @@ import { localized } from '../words.js';
 const known = signal(/** @type {Template[] | null} */ (null));
 
 /** With their titles in the reader's language as `text`; none until they have come. */
-const templates = computed(() => (known.value ?? []).map((each) => ({ ...each, text: localized(each.title) || each.name })));
+const templates = computed(() => (known.value ?? []).map((template) => ({ ...template, text: localized(template.title) || template.name })));
 
 /** Asks anew: one was added or removed. */
 export async function refreshTemplates() {

@@ -35,11 +35,11 @@ export const NewStack = ({ cluster }) => html`<${Editing} cluster=${cluster} sou
 
 /** @param {{ cluster: Cluster, stack: { name: string } }} given */
 export function StackFile({ cluster, stack: { name } }) {
-    const wanted = useSignal({ running: false, turn: 0 });
-    const { running, turn } = wanted.value;
-    const answer = useAnswer(`${cluster.scope}/stacks/${encodeURIComponent(name)}/file?running=${running}&turn=${turn}`);
-    const load = async (/** @type {boolean} */ running) => (await mayLeave()) && (wanted.value = { running, turn: turn + 1 });
-    return html`<${Answered} answer=${answer}>${(/** @type {Source} */ source) => html`<${Editing} key=${turn} cluster=${cluster} name=${name} source=${source} onLoad=${load} />`}<//>`;
+    const desired = useSignal({ running: false, turn: 0 });
+    const { running, turn } = desired.value;
+    const response = useAnswer(`${cluster.scope}/stacks/${encodeURIComponent(name)}/file?running=${running}&turn=${turn}`);
+    const load = async (/** @type {boolean} */ running) => (await mayLeave()) && (desired.value = { running, turn: turn + 1 });
+    return html`<${Answered} answer=${response}>${(/** @type {Source} */ source) => html`<${Editing} key=${turn} cluster=${cluster} name=${name} source=${source} onLoad=${load} />`}<//>`;
 }
 
 /**
@@ -73,11 +73,11 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
         const fields = new FormData(form.current);
         const stack = name ?? String(fields.get('name'));
         const change = { text: reader.current(), variables: fields.get('variables'), prune: fields.has('prune'), pull: fields.has('pull') };
-        const asked = edits.current;
+        const editAtRequest = edits.current;
         isBusy.value = true;
         const review = await attempt(() => ask('POST', `${scope}/stacks/${encodeURIComponent(stack)}/review`, change));
         isBusy.value = false;
-        if (review && asked === edits.current) seen.value = { stack, change, review };
+        if (review && editAtRequest === edits.current) seen.value = { stack, change, review };
     }
 
     async function deploy() {
@@ -98,10 +98,10 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
         isBusy.value = false;
     }
 
-    const shown = seen.value?.review;
-    const isOvertaken = shown && shown.revision !== source.revision;
-    const differs = shown && !isOvertaken && !edits.current && shown.difference !== '';
-    const canDeploy = shown && !shown.problems.length;
+    const currentReview = seen.value?.review;
+    const isOvertaken = currentReview && currentReview.revision !== source.revision;
+    const differs = currentReview && !isOvertaken && !edits.current && currentReview.difference !== '';
+    const canDeploy = currentReview && !currentReview.problems.length;
     return html`<div class="stack-file">
         <div class="stack-editor card"><${Editor} path="compose.yaml" text=${first} reader=${reader} onChange=${edited} onSave=${review} /></div>
         <form ref=${form} onInput=${edited} onSubmit=${(/** @type {Event} */ event) => (event.preventDefault(), review())}>
@@ -125,7 +125,7 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
                 <p>${say(source.origin === 'kept' ? 'stacks.drifted' : 'stacks.incomplete')}</p>
                 ${source.origin === 'kept' && html`<${Button} label=${say('stacks.loadRunning')} onClick=${() => onLoad?.(true)} />`}
             </div>`}
-            ${shown && html`<${Review} review=${shown} />`}
+            ${currentReview && html`<${Review} review=${currentReview} />`}
             <footer>
                 <${Button} type="submit" kind=${canDeploy ? undefined : 'main'} busy=${isBusy.value && !canDeploy} label=${say('stacks.review')} />
                 ${canDeploy && html`<${Button} kind="main" icon="upload" busy=${isBusy.value} label=${say(isOvertaken ? 'stacks.deployAnyway' : 'stacks.deploy')} onClick=${deploy} />`}

@@ -113,14 +113,14 @@ export function StackPage({ cluster, name, tab }) {
         return html`<${Page} title=${say('picture.deploy')} above=${above} fills>${rights.change ? html`<${NewStack} cluster=${cluster} />` : html`<${Missing} text=${say('dashboard.noPage')} />`}<//>`;
     }
     const stack = { name, services: [...picture.services.values()].filter((service) => service.stack === name) };
-    const shown = new Map(Object.entries({ '': Summary, logs: StackLogs, ...(rights.deploys(name) && { file: StackFile }) }));
-    const Shown = shown.get(tab);
+    const tabContent = new Map(Object.entries({ '': Summary, logs: StackLogs, ...(rights.deploys(name) && { file: StackFile }) }));
+    const Shown = tabContent.get(tab);
     return html`<${Page}
         title=${name}
         above=${above}
         mark=${stack.services.length > 0 && html`<${StackMark} cluster=${cluster} stack=${stack} />`}
         actions=${rights.deploys(name) && html`<${Button} icon="bin" label=${say('stacks.remove')} onClick=${() => remove(cluster, name)} />`}
-        tabs=${[...shown.keys()].map((key) => ({ label: say(key === 'file' ? 'stacks.file' : 'dashboard.tab.' + (key || 'summary')), link: link('stacks', name, key), isShown: key === tab }))}
+        tabs=${[...tabContent.keys()].map((key) => ({ label: say(key === 'file' ? 'stacks.file' : 'dashboard.tab.' + (key || 'summary')), link: link('stacks', name, key), isShown: key === tab }))}
         fills=${tab !== ''}
     >
         ${Shown ? html`<${Shown} cluster=${cluster} stack=${stack} />` : html`<${Missing} text=${say('dashboard.noPage')} />`}

@@ -21,12 +21,12 @@ export function typing(terminal) {
  * @param {(seen: number) => void} tell
  */
 export function openFlow(terminal, tell) {
-    let shown = 0;
-    let told = 0;
+    let renderedBytes = 0;
+    let acknowledgedBytes = 0;
     return (/** @type {number} */ bytes) => {
-        shown += bytes;
-        if (shown - told < TELL_BYTES) return;
-        const seen = (told = shown);
+        renderedBytes += bytes;
+        if (renderedBytes - acknowledgedBytes < TELL_BYTES) return;
+        const seen = (acknowledgedBytes = renderedBytes);
         const isOther = typedIn !== terminal && performance.now() - typedAt < TYPING_MS;
         if (isOther) setTimeout(() => tell(seen), PAUSE_MS);
         else tell(seen);

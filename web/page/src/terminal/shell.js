@@ -57,7 +57,7 @@ export function openShell(path, heard = {}) {
     });
     const fitting = new FitAddon();
     const search = new SearchAddon();
-    for (const each of [fitting, search, new Unicode11Addon()]) terminal.loadAddon(each);
+    for (const addon of [fitting, search, new Unicode11Addon()]) terminal.loadAddon(addon);
     terminal.loadAddon(new WebLinksAddon((_, link) => open(link, '_blank', 'noopener')));
     terminal.unicode.activeVersion = '11';
 
@@ -137,7 +137,7 @@ export function openShell(path, heard = {}) {
         } else if (heard.onTyped) heard.onTyped(text);
         else type(text);
     });
-    terminal.onBinary((text) => connection?.send(Uint8Array.from(text, (each) => each.charCodeAt(0))));
+    terminal.onBinary((text) => connection?.send(Uint8Array.from(text, (character) => character.charCodeAt(0))));
     terminal.onResize(({ cols, rows }) => connection?.send({ columns: cols, rows }));
     terminal.parser.registerOscHandler(7, (url) => {
         directory.value = URL.canParse(url) ? decodeURIComponent(new URL(url).pathname) : '';

@@ -21,7 +21,7 @@ const EVERY_MS = 15_000;
 const NAMED = 5;
 const STARVED_PERCENT = 50;
 
-const CORES = Object.fromEntries(['en', 'es'].map((each) => [each, new Intl.NumberFormat(each, { maximumFractionDigits: 3 })]));
+const CORES = Object.fromEntries(['en', 'es'].map((locale) => [locale, new Intl.NumberFormat(locale, { maximumFractionDigits: 3 })]));
 
 /** @param {number} value */
 const cores = (value) => CORES[language.value].format(value < 0.1 ? value : Number(value.toFixed(2)));

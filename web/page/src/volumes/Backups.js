@@ -20,26 +20,26 @@ export const outcomeOf = (outcome) => outcome && html`<${Ago} at=${outcome.at} /
 
 /** Each question runs restic, so it is asked only after a backup. @param {Given} given */
 function Snapshots({ cluster, volume }) {
-    const answer = useAnswer(`${engineOf(cluster.scope)}/panal/volumes/${volume.name}/snapshots`, [volume.backups.last?.at, volume.node]);
+    const response = useAnswer(`${engineOf(cluster.scope)}/panal/volumes/${volume.name}/snapshots`, [volume.backups.last?.at, volume.node]);
     /** @param {Snapshot} snapshot */
     async function restore({ ID, Time }) {
-        const asked = { title: say('volumes.restoreTitle', { name: volume.name }), text: say('volumes.restoreWhat', { time: new Date(Time).toLocaleString() }), action: say('volumes.restore') };
-        if (await question(asked)) await attempt(() => ask('POST', `${engineOf(cluster.scope)}/panal/volumes/${volume.name}/restore?snapshot=${encodeURIComponent(ID)}`));
+        const dialog = { title: say('volumes.restoreTitle', { name: volume.name }), text: say('volumes.restoreWhat', { time: new Date(Time).toLocaleString() }), action: say('volumes.restore') };
+        if (await question(dialog)) await attempt(() => ask('POST', `${engineOf(cluster.scope)}/panal/volumes/${volume.name}/restore?snapshot=${encodeURIComponent(ID)}`));
     }
     /** @type {import('../dashboard/Table.js').Column<Snapshot>[]} */
     const columns = [
-        { label: say('volumes.snapshot'), value: (each) => each.ID, cell: (each) => html`<code>${each.ID.slice(0, 8)}</code>` },
-        { label: say('volumes.made'), value: (each) => Date.parse(each.Time), cell: (each) => html`<${Ago} at=${each.Time} />` },
-        { label: say('volumes.node'), isMinor: true, value: (each) => each.Hostname },
-        { label: say('volumes.method'), isMinor: true, value: (each) => each.Method, cell: (each) => html`<code>${each.Method}</code>` },
-        { label: say('volumes.size'), isNumber: true, value: (each) => each.SizeBytes ?? 0, cell: (each) => (each.SizeBytes === undefined ? '–' : size(each.SizeBytes)) },
+        { label: say('volumes.snapshot'), value: (snapshot) => snapshot.ID, cell: (snapshot) => html`<code>${snapshot.ID.slice(0, 8)}</code>` },
+        { label: say('volumes.made'), value: (snapshot) => Date.parse(snapshot.Time), cell: (snapshot) => html`<${Ago} at=${snapshot.Time} />` },
+        { label: say('volumes.node'), isMinor: true, value: (snapshot) => snapshot.Hostname },
+        { label: say('volumes.method'), isMinor: true, value: (snapshot) => snapshot.Method, cell: (snapshot) => html`<code>${snapshot.Method}</code>` },
+        { label: say('volumes.size'), isNumber: true, value: (snapshot) => snapshot.SizeBytes ?? 0, cell: (snapshot) => (snapshot.SizeBytes === undefined ? '–' : size(snapshot.SizeBytes)) },
     ];
-    if (cluster.rights.admin && !volume.moves.current) columns.push({ label: say('volumes.action'), value: () => '', cell: (each) => html`<${Button} label=${say('volumes.restore')} onClick=${() => restore(each)} />` });
+    if (cluster.rights.admin && !volume.moves.current) columns.push({ label: say('volumes.action'), value: () => '', cell: (snapshot) => html`<${Button} label=${say('volumes.restore')} onClick=${() => restore(snapshot)} />` });
     /** @param {{ Snapshots: Snapshot[] }} found */
     const table = ({ Snapshots: all }) => html`
-        <${Table} label=${say('volumes.snapshots')} rows=${all.toSorted((one, other) => Date.parse(other.Time) - Date.parse(one.Time))} columns=${columns} keyOf=${(/** @type {Snapshot} */ each) => each.ID} empty=${say('volumes.noSnapshots')} />
+        <${Table} label=${say('volumes.snapshots')} rows=${all.toSorted((one, other) => Date.parse(other.Time) - Date.parse(one.Time))} columns=${columns} keyOf=${(/** @type {Snapshot} */ snapshot) => snapshot.ID} empty=${say('volumes.noSnapshots')} />
         ${all.length > 0 && html`<p class="soft">${say('volumes.toRestore')} <code>panal volume restore ${volume.name} SNAPSHOT</code></p>`}`;
-    return html`<${Section} title=${say('volumes.snapshots')}><${Answered} answer=${answer}>${table}<//><//>`;
+    return html`<${Section} title=${say('volumes.snapshots')}><${Answered} answer=${response}>${table}<//><//>`;
 }
 
 /** @param {Given} given */

@@ -25,8 +25,8 @@ function VolumeActions({ cluster, volume, onBegun }) {
     async function move() {
         /** @type {[string, string][]} */
         const options = targets.map((node) => [node.id, node.name]);
-        const given = await question({ title: say('volumes.moveTitle', { name }), text: say('volumes.moveWhat'), action: say('volumes.move'), fields: [{ name: 'node', label: say('volumes.node'), options }] });
-        if (given) await request('move?node=' + given.node);
+        const formValues = await question({ title: say('volumes.moveTitle', { name }), text: say('volumes.moveWhat'), action: say('volumes.move'), fields: [{ name: 'node', label: say('volumes.node'), options }] });
+        if (formValues) await request('move?node=' + formValues.node);
     }
     async function takeOver() {
         const text = say('volumes.takeOverWhat', { standby: standby?.hostname ?? '', node: volume.hostname, time: new Date(standby?.copiedAt ?? '').toLocaleString() });
@@ -64,8 +64,8 @@ function Pinned({ cluster, volume }) {
 
 /** @param {{ cluster: Cluster, name: string }} given */
 export function VolumePage({ cluster, name }) {
-    const answer = useVolumes(cluster, 2000);
-    const volume = answer.value?.volumes.find((each) => each.name === name);
+    const response = useVolumes(cluster, 2000);
+    const volume = response.value?.volumes.find((candidate) => candidate.name === name);
     /** @param {{ volumes: Volume[] }} known */
     function content({ volumes }) {
         if (volume) return html`<${Pinned} cluster=${cluster} volume=${volume} />`;
@@ -79,8 +79,8 @@ export function VolumePage({ cluster, name }) {
         title=${name}
         above=${[[say('dashboard.section.volumes'), cluster.link('volumes')]]}
         mark=${volume && html`<${VolumeMark} volume=${volume} />`}
-        actions=${volume && cluster.rights.deploys(cluster.rights.stackOf(name)) && html`<${VolumeActions} cluster=${cluster} volume=${volume} onBegun=${answer.again} />`}
+        actions=${volume && cluster.rights.deploys(cluster.rights.stackOf(name)) && html`<${VolumeActions} cluster=${cluster} volume=${volume} onBegun=${response.again} />`}
     >
-        ${cluster.picture.nodes.size ? html`<${Answered} answer=${answer}>${content}<//>` : html`<${Missing} text=${say('picture.none')} />`}
+        ${cluster.picture.nodes.size ? html`<${Answered} answer=${response}>${content}<//>` : html`<${Missing} text=${say('picture.none')} />`}
     <//>`;
 }

@@ -70,7 +70,7 @@ export function VolumeTable({ cluster, volumes, searchable }) {
 /** @param {{ cluster: Cluster }} given */
 export function Volumes({ cluster }) {
     const { picture } = cluster;
-    const answer = useVolumes(cluster, 5000);
+    const response = useVolumes(cluster, 5000);
     /** @param {{ pins: boolean, volumes: Volume[] }} known */
     function lists({ pins, volumes }) {
         const named = new Set([...picture.services.values()].flatMap((service) => service.volumes));
@@ -87,6 +87,6 @@ export function Volumes({ cluster }) {
             ${others.length > 0 && html`<${Section} title=${say('volumes.others')} note=${say('volumes.notPinned')}>${table}<//>`}`;
     }
     return html`<${Page} title=${say('dashboard.section.volumes')}>
-        ${picture.nodes.size ? html`<${Answered} answer=${answer}>${lists}<//>` : html`<${Missing} text=${say('picture.none')} />`}
+        ${picture.nodes.size ? html`<${Answered} answer=${response}>${lists}<//>` : html`<${Missing} text=${say('picture.none')} />`}
     <//>`;
 }

@@ -55,9 +55,9 @@ test('the editor asks before it loses text, and a new file replaces none', async
         await page.waitForURL('**' + session);
         await typed.waitFor();
     }
-    const asked = page.waitForEvent('dialog');
+    const dialogOpened = page.waitForEvent('dialog');
     await page.evaluate(() => void setTimeout(() => location.reload()));
-    await (await asked).dismiss();
+    await (await dialogOpened).dismiss();
     await typed.waitFor();
 
     await choose('More for terminals', 'Close this tab');

@@ -10,7 +10,7 @@ test('the terminal shows its last column whole', async (context) => {
         await page.goto(session);
         await type(page, `clear; printf "%0$COLUMNS"'d\\n' ${width}`, new RegExp(`0{50}${width}`));
         const hidden = await page.locator('.pane.chosen .xterm-rows > div').first().evaluate((row) => {
-            const edges = [row, /** @type {Element} */ (row.closest('.terminal-place'))].map((each) => each.getBoundingClientRect().right);
+            const edges = [row, /** @type {Element} */ (row.closest('.terminal-place'))].map((element) => element.getBoundingClientRect().right);
             return (row.lastElementChild?.getBoundingClientRect().right ?? Infinity) - Math.min(innerWidth, ...edges);
         });
         assert.ok(hidden < 1, `${hidden} px are cut off at ${width} px`);
