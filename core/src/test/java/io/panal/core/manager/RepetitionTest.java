@@ -7,6 +7,8 @@ import io.panal.core.manager.control.Repetition;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Config;
 import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.store.Snapshot;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,15 @@ class RepetitionTest {
                 .isInstanceOfSatisfying(
                         Response.Done.class, done -> assertThat(done.id()).isEqualTo("cfgid"));
         assertThat(cluster.view.configs().all()).hasSize(1);
+    }
+
+    @Test
+    void aRetriedServiceCreationSucceedsButAnotherWithTheSameNameFails() {
+        ServiceSpec spec = FakeCluster.replicated("web", 1, "nginx");
+        Id<Service> id = cluster.create(spec);
+
+        assertThat(again(new Command.CreateService(id, spec, ""))).isInstanceOfSatisfying(Response.Done.class, done -> assertThat(done.id()).isEqualTo(id.value()));
+        assertThat(again(new Command.CreateService(new Id<>("other"), spec, ""))).isInstanceOf(Response.NameTaken.class);
     }
 
     /// The first answer was lost, and a user removed the object before the second attempt arrived.

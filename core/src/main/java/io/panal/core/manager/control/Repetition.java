@@ -163,7 +163,8 @@ public final class Repetition {
             return Responses.done(id, now.version());
         }
         Optional<T> found = now.table(kind).find(id);
-        return last instanceof Response.Conflict && found.isPresent()
+        boolean exists = last instanceof Response.Conflict || last instanceof Response.NameTaken;
+ return exists && found.isPresent()
                 ? Responses.done(id, found.get().meta().version().index())
                 : last;
     }
