@@ -42,7 +42,7 @@ final class DiskProbe {
 
     /// @param error why the write has failed; empty if it has not
     /// @param hasFailed whether the file system is the cause of the error, and not a lack of room or descriptors
-    record Result(Object device, DiskSpace space, boolean wasWritable, String error, boolean hasFailed) {}
+    record Result(Object device, DiskSpace space, boolean wasWritable, Optional<String> error, boolean hasFailed) {}
 
     record Pending(Step step, Instant since, Stopwatch age) {}
 
@@ -97,13 +97,13 @@ final class DiskProbe {
             boolean _ = path.resolve(ABSENT).toFile().delete();
             boolean wasWritable =
                     !space.isReadOnly() || result.filter(Result::wasWritable).isPresent();
-            String error = last == Step.WRITE ? write() : "";
+            Optional<String> error = last == Step.WRITE ? write() : Optional.empty();
             return Optional.of(new Result(
                     device,
                     space,
                     wasWritable,
                     error,
-                    !error.isEmpty() && WriteProbe.findFailure(path).isPresent()));
+                    error.isPresent() && WriteProbe.findFailure(path).isPresent()));
         } catch (IOException failed) {
             // A missing path may be a volume that was removed; a stale share or a dead FUSE server fails
             // otherwise.
@@ -113,18 +113,18 @@ final class DiskProbe {
                             path,
                             new DiskSpace(0, 0, 0, 0, false),
                             true,
-                            String.valueOf(failed.getMessage()),
+                            Optional.of(String.valueOf(failed.getMessage())),
                             last == Step.WRITE && WriteProbe.findFailure(path).isPresent()));
         }
     }
 
-    private String write() {
+    private Optional<String> write() {
         begin(Step.WRITE);
         try (var file = new RandomAccessFile(path.resolve("probe").toFile(), "rwd")) {
             file.write('\n');
-            return "";
+            return Optional.empty();
         } catch (IOException failed) {
-            return String.valueOf(failed.getMessage());
+            return Optional.of(String.valueOf(failed.getMessage()));
         }
     }
 

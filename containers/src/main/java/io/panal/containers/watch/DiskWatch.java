@@ -80,7 +80,7 @@ public final class DiskWatch {
                 : List.of(Condition.critical(
                                 Kind.DISK,
                                 "the disk of %s takes no writes: %s"
-                                        .formatted(data, result.get().error()),
+                                        .formatted(data, result.get().error().orElseThrow()),
                                 Cure.REPAIR_DISK.text())
                         .withSubject(result.get().hasFailed() ? Condition.UNWRITABLE : ""));
     }
@@ -161,9 +161,9 @@ public final class DiskWatch {
     private static Optional<Condition> ofMount(Path path, Result result) {
         DiskSpace space = result.space();
         String disk = "the disk of %s, to which a container may write, ".formatted(path);
-        if (!result.error().isEmpty()) {
+        if (result.error().isPresent()) {
             return Optional.of(
-                    Condition.warning(Kind.VOLUMES, disk + "fails: " + result.error(), Cure.RESTORE_SHARE.text()));
+                    Condition.warning(Kind.VOLUMES, disk + "fails: " + result.error().orElseThrow(), Cure.RESTORE_SHARE.text()));
         }
         if (space.isReadOnly()) {
             return Optional.of(

@@ -34,7 +34,7 @@ final class LocalPulls {
         if (request == null || !request.id().equals(result.id())) {
             return false;
         }
-        if (!result.error().isEmpty()) {
+        if (result.failure().isPresent()) {
             starts.put(task, now.plus(RETRY_DELAY));
         }
         return !result.equals(results.put(task, result));

@@ -198,7 +198,7 @@ final class StandbyProblems {
 
     private Optional<Condition> withoutImage() {
         return group.copy()
-                .filter(copy -> !copy.notice().isEmpty())
+                .filter(copy -> copy.imagePullFailure().isPresent())
                 .map(copy -> warning(
                         "standby",
                         copy.at(),

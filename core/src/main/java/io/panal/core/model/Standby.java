@@ -36,7 +36,12 @@ public record Standby(
     /// @param pause how long that round has paused the tasks
     /// @param notice why its node lacks an image; empty if it does not
     /// @param isEmpty whether the round found no file in any of its volumes
-    public record Copy(long round, Instant at, Duration took, Duration pause, String notice, boolean isEmpty) {}
+    public record Copy(long round, Instant at, Duration took, Duration pause, String notice, boolean isEmpty) {
+        /// Returns why the standby's node could not pull the service's image; empty if the node has the image.
+        public Optional<String> imagePullFailure() {
+            return notice.isEmpty() ? Optional.empty() : Optional.of(notice);
+        }
+    }
 
     /// @param since the start of the first round that has failed after a good one
     /// @param isFull whether the node lacks room

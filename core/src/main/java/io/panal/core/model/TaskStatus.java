@@ -24,7 +24,13 @@ public record TaskStatus(
 
     /// @param id the id of the request
     /// @param error empty if the node has the images
-    public record Pull(String id, String error) {}
+    public record Pull(String id, String error) {
+        /// Returns why the pull has failed; empty if the pull has succeeded.
+        public Optional<String> failure() {
+            return error.isEmpty() ? Optional.empty() : Optional.of(error);
+        }
+    }
+
     /// The errors by which something is decided.
     public enum Reason {
         NO_SUITABLE_NODE,

@@ -507,14 +507,12 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     private boolean isNeeded(Path left) {
-        return orders.isEmpty()
-                || senders.uses(left)
-                || sources.uses(left)
-                || standbys.uses(left)
-                || jobs.keySet().stream()
-                        .anyMatch(work ->
-                                copies.incoming(work.volume(), work.id()).equals(left))
-                || orders.get().stream().anyMatch(order -> switch (order.role()) {
+        if (orders.isEmpty()) {
+return true;
+}
+boolean isUsedByTransfer = senders.uses(left) || sources.uses(left) || standbys.uses(left);
+boolean isUsedByJob = jobs.keySet().stream().anyMatch(work -> copies.incoming(work.volume(), work.id()).equals(left));
+return isUsedByTransfer || isUsedByJob || orders.get().stream().anyMatch(order -> switch (order.role()) {
                     case VolumeOrder.Own ownership ->
                         copies.incoming(order.volume(), ownership.arrival()).equals(left);
                     case VolumeOrder.Receive receive ->

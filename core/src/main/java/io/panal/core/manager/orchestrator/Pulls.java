@@ -61,7 +61,7 @@ public final class Pulls {
     /// The failure that keeps a running task from being replaced.
     static Optional<TaskStatus.Pull> failure(Task task, Service service, View view) {
         return holds(task, service, view)
-                ? result(task, service).filter(pull -> !pull.error().isEmpty())
+                ? result(task, service).filter(pull -> pull.failure().isPresent())
                 : Optional.empty();
     }
 

@@ -207,17 +207,10 @@ final class StandbySteps {
     }
 
     private static boolean canCopy(StandbyGroup group, View view) {
-        return !group.isLost(view)
-                && group.standby()
-                        .map(Standby::node)
-                        .flatMap(view.nodes()::find)
-                        .filter(node -> !node.isDown())
-                        .isPresent()
-                && group.volumes().stream()
-                        .allMatch(volume -> !volume.isHeld()
-                                && volume.handover().isEmpty()
-                                && Transfers.unfinished(volume).isEmpty());
-    }
+        boolean standbyIsUp = group.standby().map(Standby::node).flatMap(view.nodes()::find).filter(node -> !node.isDown()).isPresent();
+boolean volumesAreIdle = group.volumes().stream().allMatch(volume -> !volume.isHeld() && volume.handover().isEmpty() && Transfers.unfinished(volume).isEmpty());
+return !group.isLost(view) && standbyIsUp && volumesAreIdle;
+}
 
     /// Failures are tried again ever more rarely, up to the interval. After a pause, the tasks run at least as
     /// long.

@@ -79,8 +79,7 @@ public final class Takeovers {
     /// because no round brings the news that the image has arrived.
     private static Optional<String> withoutImage(StandbyGroup group) {
         return group.copy()
-                .map(Standby.Copy::notice)
-                .filter(notice -> !notice.isEmpty())
+                .flatMap(Standby.Copy::imagePullFailure)
                 .map(notice -> notice.replace("`", ""));
     }
 
@@ -200,19 +199,17 @@ public final class Takeovers {
             case DOWN, FILES_MISSING -> false;
             case DISK_FAILED, DISK_STALLED ->
                 canHandOver(group, view) && !hasFailedWithin(HANDOVER_RETRY_DELAY, group, turn);
-            case IMPAIRED ->
-                canHandOver(group, view)
-                        && isAwaited(group, view)
-                        && !view.nodes()
-                                .require(group.standby().orElseThrow().node())
-                                .isImpaired()
-                        && group.volumes().stream()
-                                .allMatch(volume ->
-                                        Transfers.obstacle(volume, view).isEmpty())
-                        && !hasFailedWithin(
-                                isServed(group, view) ? EVACUATION_RETRY_DELAY : HANDOVER_RETRY_DELAY, group, turn)
-                        && new VolumeDisruptions(turn).take(group.volumes());
-        };
+            case IMPAIRED -> {
+                if (!canHandOver(group, view) || !isAwaited(group, view)) {
+                    yield false;
+                }
+                boolean standbyIsHealthy = !view.nodes().require(group.standby().orElseThrow().node()).isImpaired();
+                boolean volumesCanMove = group.volumes().stream().allMatch(volume -> Transfers.obstacle(volume, view).isEmpty());
+                Duration retryDelay = isServed(group, view) ? EVACUATION_RETRY_DELAY : HANDOVER_RETRY_DELAY;
+                // The last term takes from the disruption budget.
+                yield standbyIsHealthy && volumesCanMove && !hasFailedWithin(retryDelay, group, turn) && new VolumeDisruptions(turn).take(group.volumes());
+            }
+};
     }
 
     private static boolean isServed(StandbyGroup group, View view) {
