@@ -5,7 +5,6 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Standby;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
@@ -35,7 +34,7 @@ final class Entitlement {
     }
 
     private static boolean isToCome(Task task) {
-        return task.desiredState().compareTo(TaskState.RUNNING) <= 0
+        return task.isDesired()
                 && !task.status().state().isTerminal();
     }
 

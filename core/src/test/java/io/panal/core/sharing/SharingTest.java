@@ -424,4 +424,17 @@ class SharingTest {
     private void cast(Id<Node> node, Node.Role role) {
         put(new Change.Put(view.nodes().require(node).inRole(role)));
     }
+
+    @Test
+    void aWorkerMayFetchTheImageOfAJobFromAnotherNode() {
+        Id<Node> builder = node("builder");
+        Id<Node> worker = node("worker");
+        var origin = new Task.Origin(new Id<Service>("service"), 1, REVISION, 0);
+        put(new Change.Put(Task.created(new Id<>("run"), origin, TaskState.COMPLETE, now).assignedTo(worker, now)));
+
+        seek(worker, 1);
+        say(builder, new NodeWord.Has(IMAGE, List.of(IMAGE, LAYER)));
+
+        assertThat(source(worker, 1)).isEqualTo("builder");
+    }
 }
