@@ -75,4 +75,12 @@ class GlobTest {
         assertThat(Globs.text("*a".repeat(30) + "b").replaced(value, "", true)).isEqualTo(value);
         assertThat(Globs.text("*a".repeat(30) + "b").trimmed(value, true, true)).isEqualTo(value);
     }
+
+    @Test
+    void aLongCharacterClassNeedsNoDeepStack() throws Exception {
+        Glob glob = Glob.path("[" + "a".repeat(60_000) + "z]");
+
+        assertThat(glob.matches("z")).isTrue();
+        assertThat(glob.matches("b")).isFalse();
+    }
 }

@@ -133,16 +133,16 @@ public final class Glob {
         IntPredicate read() throws Malformed {
             boolean isNegated = peek() == '^';
             at += isNegated ? 1 : 0;
-            IntPredicate fits = _ -> false;
+            List<IntPredicate> ranges = new ArrayList<>();
             do {
                 int first = letter();
                 boolean isRange = peek() == '-';
                 at += isRange ? 1 : 0;
                 int last = isRange ? letter() : first;
-                fits = fits.or(letter -> letter >= first && letter <= last);
+                ranges.add(letter -> letter >= first && letter <= last);
             } while (peek() != ']');
             at++;
-            return isNegated ? fits.negate() : fits;
+            return letter -> ranges.stream().anyMatch(range -> range.test(letter)) != isNegated;
         }
 
         private int peek() throws Malformed {
