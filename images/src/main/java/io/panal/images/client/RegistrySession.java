@@ -70,7 +70,8 @@ final class RegistrySession {
     private HttpResponse<InputStream> authorized(Call call, Exchange exchange) throws IOException {
         Optional<String> shown = login.header();
         HttpResponse<InputStream> response = exchange.with(request(call, shown));
-        if (response.statusCode() != 401) {
+        // A challenge names the server that gets the password, so the target of a redirect may not send one.
+ if (response.statusCode() != 401 || !isRegistryOrigin(response.uri())) {
             return response;
         }
         List<LoginChallenge> challenges =
@@ -98,11 +99,16 @@ final class RegistrySession {
         HttpRequest.Builder request = HttpRequest.newBuilder(url).header("User-Agent", agent);
         call.headers().forEach(request::header);
         // An upload's address may be on another host, which must not get the login.
-        boolean isOurs = url.getAuthority().equals(endpoint.base().getAuthority());
-        if (isOurs) {
-            authorization.ifPresent(value -> request.header("Authorization", value));
+        if (isRegistryOrigin(url)) {
+authorization.ifPresent(value -> request.header("Authorization", value));
         }
         return request;
+    }
+
+    /// Returns whether a URL has the scheme, host and port of the registry.
+    private boolean isRegistryOrigin(URI url) {
+        URI base = endpoint.base();
+        return url.getScheme().equals(base.getScheme()) && url.getAuthority().equals(base.getAuthority());
     }
 
     /// The failure in an answer. Reads and closes its body.

@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -138,6 +139,30 @@ class RedirectTest {
         } finally {
             registry.stop(0);
             inner.stop(0);
+        }
+    }
+
+    @Test
+    void theTargetOfARedirectCannotAskForTheLogin() throws Exception {
+        List<String> paths = new CopyOnWriteArrayList<>();
+        HttpServer storage = server(exchange -> {
+            paths.add(exchange.getRequestURI().getPath());
+            exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"http://127.0.0.1:%d/token\"".formatted(exchange.getLocalAddress().getPort()));
+            exchange.sendResponseHeaders(401, -1);
+        });
+        HttpServer registry = server(exchange -> {
+            exchange.getResponseHeaders().set("Location", "http://127.0.0.1:%d/tags".formatted(storage.getAddress().getPort()));
+            exchange.sendResponseHeaders(exchange.getRequestURI().getPath().contains("/web/") ? 307 : 200, -1);
+        });
+        try (var client = new RegistryClient("panal-test")) {
+            Reference name = Reference.parse("127.0.0.1:" + registry.getAddress().getPort() + "/web");
+            Repository repository = client.repository(name, new RegistryCredentials.Password("ann", "a"), Access.PULL);
+
+            assertThatThrownBy(repository::tags).isInstanceOf(RegistryException.class);
+            assertThat(paths).containsExactly("/tags");
+        } finally {
+            registry.stop(0);
+            storage.stop(0);
         }
     }
 
