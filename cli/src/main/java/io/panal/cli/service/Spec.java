@@ -71,7 +71,7 @@ record Spec(JsonObject tree) {
     private static JsonObject credentials(String value) throws CommandFailure {
         JsonObject spec = JsonObject.empty();
         int scheme = value.indexOf("://");
-        String rest = value.substring(Math.max(0, scheme + 3));
+        String rest = scheme < 0 ? "" : value.substring(scheme + 3);
         return switch (scheme < 0 ? "" : value.substring(0, scheme)) {
             case "config" -> spec.put("Config", rest);
             case "file" -> spec.put("File", rest);

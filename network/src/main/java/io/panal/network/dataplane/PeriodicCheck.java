@@ -31,7 +31,7 @@ final class PeriodicCheck implements Closeable {
     }
 
     /// Starts the thread, unless it runs.
-    void start() {
+    synchronized void start() {
         if (thread.getState() == Thread.State.NEW) {
             thread.start();
         }
