@@ -162,12 +162,16 @@ public final class SwarmRecover {
     }
 
     private static boolean prefersStandby(JsonObject volume) {
-        return VolumeTakeover.isPossible(volume)
-                && (!volume.has("LastGoodBackup")
-                        || Instant.parse(volume.text("Standby.CopiedAt"))
-                                .plusSeconds(volume.number("Standby.IntervalSeconds"))
-                                .isAfter(Instant.parse(volume.text("LastGoodBackup.At"))));
-    }
+        if (!VolumeTakeover.isPossible(volume)) {
+return false;
+}
+if (!volume.has("LastGoodBackup")) {
+return true;
+}
+Instant nextRoundAt = Instant.parse(volume.text("Standby.CopiedAt")).plusSeconds(volume.number("Standby.IntervalSeconds"));
+Instant backupAt = Instant.parse(volume.text("LastGoodBackup.At"));
+return nextRoundAt.isAfter(backupAt);
+}
 
     private String begin(String name, String node) throws CommandFailure, IOException {
         return VolumeRestore.begin(

@@ -206,10 +206,10 @@ final class VolumeCopy {
             Path target = to.resolve(below);
             TarEntry entry = FileArchive.entry(from.resolve(below), name);
             hasContent |= path.length > 0;
-            if (isRepair
-                    && file.facts().isRegular()
+            boolean isLeftIncomplete = isRepair && file.facts().isRegular()
                     && Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
-                    && Files.size(target) < file.facts().sizeBytes()) {
+                    && Files.size(target) < file.facts().sizeBytes();
+if (isLeftIncomplete) {
                 Files.delete(target);
             }
             if (file.facts().isDirectory() && Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {

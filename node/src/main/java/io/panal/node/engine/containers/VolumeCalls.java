@@ -134,12 +134,9 @@ public final class VolumeCalls {
         ArrayNode deleted = node.putArray("VolumesDeleted");
         long reclaimed = 0;
         for (Volumes.Volume volume : volumes.list()) {
-            if (users(volume).isEmpty()
-                    && volume.options().isEmpty()
-                    && !VolumeCopies.isReplaced(volume.name())
-                    && (all || Volumes.isUnnamed(volume.name()))
-                    && pruned.fits(volume.labels(), Instant.EPOCH)
-                    && containerVolumes.refusal(volume.name()).isEmpty()) {
+            boolean isSelected = (all || Volumes.isUnnamed(volume.name())) && pruned.fits(volume.labels(), Instant.EPOCH);
+boolean isProtected = !volume.options().isEmpty() || VolumeCopies.isReplaced(volume.name());
+if (isSelected && !isProtected && users(volume).isEmpty() && containerVolumes.refusal(volume.name()).isEmpty()) {
                 reclaimed += volume.bytes();
                 containerVolumes.removeOnPurpose(volume.name());
                 deleted.add(volume.name());
