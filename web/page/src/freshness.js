@@ -1,30 +1,37 @@
-// How old the picture is. The server tells each second; if it falls silent, the picture ages all the same.
+// Tracks the age of the displayed cluster state. The server reports the age each second; without reports, the age keeps growing.
 
-/** A picture is at most two seconds old while all is well. */
+/** The greatest age that counts as live. Normally the state is at most two seconds old. */
 const LIVE_MS = 3000;
 const SLOW_ANSWER_MS = 1000;
-/** Beyond the time of two answers, which is the age that slow answers alone explain. */
+/** The age at which the state is stale, on top of two response times, which slow responses alone would explain. */
 const STALE_MS = 6000;
 
 /** @typedef {{ age: number | null, took: number, clock: number }} Fresh the message `fresh` of docs/reference/play-api.md */
 
-/** Times are milliseconds of a clock that is never set, such as `performance.now()`. */
+/** Creates a tracker of the cluster state's age. Times are milliseconds of a monotonic clock, such as `performance.now()`. */
 export function openAge() {
     let trueAt = NaN;
     let took = 0;
-    /** The least difference between this clock and the server's: a message with a greater one was held up. */
+    /**
+     * The smallest observed difference between the local and the server's clock. A message with a greater difference was delayed.
+     */
     let offset = Infinity;
     return {
-        /** @param {Fresh} fresh @param {number} now */
+        /**
+         * Records the server's report of the state's age.
+         *
+         * @param {Fresh} fresh
+         * @param {number} now
+         */
         hear(fresh, now) {
-            // It may grow a little, because two clocks drift apart.
+            // The offset may grow a little, because two clocks drift apart.
             offset = Math.min(offset + 1, now - fresh.clock);
             trueAt = fresh.age === null ? NaN : fresh.clock + offset - fresh.age;
             took = fresh.took;
         },
-        /** Another connection may lead to a server with another clock. */
+        /** Resets the clock offset, because a new connection may reach a server with another clock. */
         reconnect: () => void (offset = Infinity),
-        /** NaN if there never was a true picture. @param {number} now */
+        /** Returns the state's age, or NaN if there has never been a valid state. @param {number} now */
         age: (now) => now - trueAt,
         /** @param {number} now @returns {Freshness['state']} */
         state(now) {

@@ -1,4 +1,5 @@
-// What happens in a session or a cluster, as signals that are always the newest.
+// Exposes the live state of a session or cluster as signals, which a WebSocket updates. A `Picture` is a snapshot of the nodes,
+// services, tasks and networks.
 import { batch, signal } from '@preact/signals';
 import { openAge } from './freshness.js';
 import { ask, connect, Refusal } from './server.js';
@@ -6,7 +7,10 @@ import { ask, connect, Refusal } from './server.js';
 const KINDS = /** @type {const} */ (['nodes', 'services', 'tasks', 'networks']);
 const MOST_STEPS = 2000;
 const MOST_EVENTS = 500;
-/** The server speaks each second. After the first time it counts as silent, after the second the page connects anew. */
+/**
+ * The server sends a message each second. After `SILENT_MS` without a message the data is stale; after `QUIET_MS` the page
+ * reconnects.
+ */
 const SILENT_MS = 3000;
 const QUIET_MS = 15_000;
 const JUDGE_MS = 500;
@@ -14,13 +18,13 @@ const JUDGE_MS = 500;
 /** @typedef {ReturnType<typeof openLive>} Live */
 
 /**
- * A picture with changes in it. The one given stays as it is, and so does every map in which nothing changed.
+ * Returns a copy of a snapshot with changes applied. Maps without changes are shared with the original, which is not modified.
  *
  * @param {Picture} before
  * @param {Changes[]} steps
  * @returns {Picture}
  */
-export function applied(before, ...steps) {
+export function applyChanges(before, ...steps) {
     const after = { ...before };
     for (const changes of steps) {
         after.at = changes.at;
@@ -39,17 +43,32 @@ export function applied(before, ...steps) {
     return after;
 }
 
-/** The picture after the first steps of a history. @param {Changes[]} history @param {number} count */
-export const pictureAfter = (history, count) => applied(whole(history[0]), ...history.slice(1, count));
+/**
+ * Rebuilds the snapshot after the first `count` entries of a history.
+ *
+ * @param {Changes[]} history
+ * @param {number} count
+ */
+export const pictureAfter = (history, count) => applyChanges(toPicture(history[0]), ...history.slice(1, count));
 
-/** @param {Changes} message @returns {Picture} */
-function whole(message) {
+/**
+ * Builds a snapshot from a message that contains the complete state.
+ *
+ * @param {Changes} message
+ * @returns {Picture}
+ */
+function toPicture(message) {
     const none = { nodes: new Map(), services: new Map(), tasks: new Map(), networks: new Map() };
-    return applied({ ...none, at: '', reachable: true, message: '' }, message);
+    return applyChanges({ ...none, at: '', reachable: true, message: '' }, message);
 }
 
-/** A history that is too long begins later. @param {Changes[]} history @returns {Changes[]} */
-function shortened(history) {
+/**
+ * Merges the oldest quarter of a history into one entry, once the history has `MOST_STEPS` entries.
+ *
+ * @param {Changes[]} history
+ * @returns {Changes[]}
+ */
+function compactHistory(history) {
     if (history.length < MOST_STEPS) return history;
     const first = pictureAfter(history, MOST_STEPS / 4);
     const lists = Object.fromEntries(KINDS.map((kind) => [kind, [...first[kind].values()]]));
@@ -57,6 +76,8 @@ function shortened(history) {
 }
 
 /**
+ * Subscribes to a session or cluster, and returns signals that stay up to date until `close` is called.
+ *
  * @param {string} scope what to watch: `/api/sessions/KEY` or `/api/cluster`
  */
 export function openLive(scope) {
@@ -66,22 +87,26 @@ export function openLive(scope) {
     const stats = signal({});
     /** @type {import('@preact/signals').Signal<Picture | null>} */
     const picture = signal(null);
-    /** Oldest first. @type {import('@preact/signals').Signal<ClusterEvent[]>} */
+    /** The recent events, oldest first. @type {import('@preact/signals').Signal<ClusterEvent[]>} */
     const events = signal([]);
-    /** The last minutes: a whole picture, then the changes up to `picture`. @type {import('@preact/signals').Signal<Changes[]>} */
+    /**
+     * The history of the last minutes: a complete snapshot, then the changes up to `picture`.
+     *
+     * @type {import('@preact/signals').Signal<Changes[]>}
+     */
     const history = signal([]);
-    /** What the teacher said last to all. @type {import('@preact/signals').Signal<string>} */
+    /** The teacher's latest message to the class. @type {import('@preact/signals').Signal<string>} */
     const message = signal('');
     const ended = signal(false);
-    /** The server does not know the link's token. */
+    /** Whether the server has rejected the access token. */
     const refused = signal(false);
 
     const freshness = signal(/** @type {Freshness} */ ({ state: 'stale', since: '', isCutOff: false }));
     const age = openAge();
     let heardAt = performance.now();
 
-    /** The signal stays as it is while the picture is live, so that nothing is drawn again. */
-    function judge() {
+    /** Recomputes `freshness`. The signal is not written while the data stays live, to avoid rendering again. */
+    function updateFreshness() {
         const now = performance.now();
         const isCutOff = !connection.connected.peek() || now - heardAt > SILENT_MS;
         const state = isCutOff || !picture.peek()?.reachable ? 'stale' : age.state(now);
@@ -92,8 +117,8 @@ export function openLive(scope) {
         freshness.value = { state, since: time ? new Date(time).toISOString() : '', isCutOff };
     }
 
-    /** @param {any} serverMessage */
-    function hear(serverMessage) {
+    /** Applies a WebSocket message to the signals. @param {any} serverMessage */
+    function onMessage(serverMessage) {
         heardAt = performance.now();
         if (serverMessage.session) session.value = serverMessage.session;
         if (serverMessage.stats) stats.value = serverMessage.stats;
@@ -103,17 +128,17 @@ export function openLive(scope) {
         }
         if (serverMessage.fresh) age.hear(serverMessage.fresh, performance.now());
         if (serverMessage.picture) {
-            picture.value = whole(serverMessage.picture);
+            picture.value = toPicture(serverMessage.picture);
             history.value = [serverMessage.picture];
         }
         if (serverMessage.changes && picture.value) {
-            picture.value = applied(picture.value, serverMessage.changes);
-            history.value = [...shortened(history.value), serverMessage.changes];
+            picture.value = applyChanges(picture.value, serverMessage.changes);
+            history.value = [...compactHistory(history.value), serverMessage.changes];
         }
         if (serverMessage.event) events.value = [...events.value.slice(1 - MOST_EVENTS), serverMessage.event];
         if (serverMessage.message) message.value = serverMessage.message;
         if (serverMessage.ended) end();
-        judge();
+        updateFreshness();
     }
 
     function end() {
@@ -124,11 +149,11 @@ export function openLive(scope) {
     function close() {
         clearInterval(judging);
         connection.close();
-        judge();
+        updateFreshness();
     }
 
-    /** The browser does not tell why a websocket was refused. */
-    async function lookWhy() {
+    /** Detects an ended session or a rejected token by a GET, because the browser hides why a WebSocket was refused. */
+    async function diagnoseConnectionFailure() {
         try {
             await ask('GET', scope);
         } catch (refusal) {
@@ -137,8 +162,8 @@ export function openLive(scope) {
         }
     }
 
-    const connection = connect(scope + '/live', (message) => batch(() => hear(message)), { quietMs: QUIET_MS, onOpen: age.reconnect, onFailed: lookWhy });
-    const judging = setInterval(judge, JUDGE_MS);
+    const connection = connect(scope + '/live', (message) => batch(() => onMessage(message)), { quietMs: QUIET_MS, onOpen: age.reconnect, onFailed: diagnoseConnectionFailure });
+    const judging = setInterval(updateFreshness, JUDGE_MS);
     return {
         scope,
         session,

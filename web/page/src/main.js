@@ -1,4 +1,4 @@
-// The page begins here: it looks at the address and shows what belongs there.
+// The entry point: renders the page that matches the URL.
 import './parts/words.js';
 import './files/words.js';
 import './home/words.js';

@@ -1,4 +1,4 @@
-// What the pages offer. The engine decides what is allowed.
+// Decides which actions the pages offer. Only the engine enforces permissions.
 
 /** @typedef {{ user?: string, admin: boolean, deploy: string[] }} Granted */
 /** @typedef {ReturnType<typeof rightsOf>} Rights */
@@ -8,14 +8,14 @@ export const EVERYTHING = { admin: true, deploy: [] };
 /** @type {Granted} */
 export const NOTHING = { admin: false, deploy: [] };
 
-/** @param {Granted} granted */
+/** Derives the pages' permission checks from a user's grants. @param {Granted} granted */
 export const rightsOf = ({ admin, deploy }) => ({
     admin,
-    /** In any stack. */
+    /** Whether the user may deploy to at least one stack. */
     change: admin || deploy.length > 0,
     deploys: (/** @type {string | undefined} */ stack) => admin || deploy.includes(stack ?? ''),
     /** The deployer's own stack to which a name belongs. */
     stackOf: (/** @type {string} */ name) => deploy.toSorted().findLast((stack) => !admin && name.startsWith(stack + '_')),
-    /** How a deployer's new names begin. */
+    /** The suggested prefix for the names of a deployer's new objects. */
     prefix: admin || !deploy.length ? '' : deploy[0] + '_',
 });

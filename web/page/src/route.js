@@ -1,11 +1,11 @@
-// Which page is shown. Links inside the page change it without a load.
+// The client-side router: internal links change the page without a reload.
 import { signal } from '@preact/signals';
 import { hasUnsaved, mayLeave } from './parts/unsaved.js';
 
 export const path = signal(location.pathname);
 
-/** @param {string} to */
-export async function go(to) {
+/** Navigates to a path, unless the user chooses to keep unsaved changes. @param {string} to */
+export async function navigate(to) {
     if (to !== path.value && hasUnsaved() && !(await mayLeave())) return;
     history.pushState(null, '', to);
     path.value = location.pathname;
@@ -13,7 +13,7 @@ export async function go(to) {
 
 addEventListener('popstate', async () => {
     const to = location.pathname;
-    // The address has changed already: if the reader stays, it changes back.
+    // The URL has already changed, so restore the URL if the user stays.
     if (to === path.value || !hasUnsaved() || (await mayLeave())) path.value = to;
     else history.pushState(null, '', path.value);
 });
@@ -24,5 +24,5 @@ addEventListener('click', (event) => {
     if (!link || isOther || link.target || link.origin !== location.origin || link.hasAttribute('download')) return;
     if (!/^\/($|s\/|cluster|class)/.test(link.pathname)) return;
     event.preventDefault();
-    go(link.pathname);
+    navigate(link.pathname);
 });

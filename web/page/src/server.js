@@ -1,25 +1,29 @@
-// The two ways to the server: a question with its answer, and a connection that lasts.
+// The client of the server's API: HTTP requests, and WebSockets that reconnect.
 import { signal } from '@preact/signals';
 
-// The link's token stays in this origin's storage, and leaves the address bar. A cookie would go to all ports of the host.
+// Move the link's token from the address bar to this origin's storage. A cookie would be sent to all ports of the host.
 const urlToken = new URL(location.href).searchParams.get('token');
 if (urlToken) {
-    // Each tab keeps the link that opened it; a new tab takes the last one.
+    // Each tab keeps the token of the link that opened the tab. A new tab uses the latest token.
     for (const storage of [sessionStorage, localStorage]) storage.setItem('panal.token', urlToken);
     history.replaceState(null, '', location.pathname);
 }
 const token = () => encodeURIComponent(sessionStorage.getItem('panal.token') ?? localStorage.getItem('panal.token') ?? '');
 
-/** The header that says who asks. */
+/** Returns the `Authorization` header with the user's bearer token. */
 export const authorization = () => ({ Authorization: 'Bearer ' + token() });
 
-/** An error's text without what opens a session or a swarm: errors are shown on projectors, and sent as screenshots. @param {string} text */
+/**
+ * Redacts session keys, tokens and unlock keys, because errors are shown on projectors and shared as screenshots.
+ *
+ * @param {string} text
+ */
 export function withoutKeys(text) {
     const sessionId = location.pathname.match(/^\/s\/([\w-]{16,})/)?.[1];
     return (sessionId ? text.replaceAll(sessionId, '…') : text).replace(/(\/sessions\/|\/s\/|\bsession |token=|SWMTKN-|SWMKEY-)[\w+=-]{20,}/g, '$1…');
 }
 
-/** An answer that is an error; `status` is 0 when the server was not reached. */
+/** A failed request. `status` is the HTTP status, or 0 if the server was unreachable. */
 export class Refusal extends Error {
     /** @param {number} status @param {string} message */
     constructor(status, message) {
@@ -32,11 +36,14 @@ const READ_TRIES = 3;
 const READ_AGAIN_MS = 300;
 
 /**
- * Chromium breaks off requests when its computer gains a network, as it does with each new session. So reading is tried again.
+ * Fetches a response and its body, and retries a GET after a network error.
  *
- * @param {string} path @param {RequestInit} request
+ * Chromium aborts requests when the host gains a network, which happens with each new session.
+ *
+ * @param {string} path
+ * @param {RequestInit} request
  */
-async function fetched(path, request) {
+async function fetchWithRetry(path, request) {
     for (let tries = 1; ; tries++) {
         try {
             const answer = await fetch(path, request);
@@ -49,17 +56,17 @@ async function fetched(path, request) {
 }
 
 /**
- * Asks the server. A plain object goes as JSON; a text, a blob or bytes go as they are.
+ * Sends an authenticated HTTP request. A plain object is serialized as JSON; a string, a blob or bytes are sent unchanged.
  *
  * @param {string} method
  * @param {string} path
  * @param {unknown} [body]
- * @returns {Promise<any>} the JSON's value, or the text when the answer is no JSON, or undefined when it is empty
+ * @returns {Promise<any>} the parsed JSON, the text of any other response, or undefined for an empty body
  * @throws {Refusal}
  */
 export async function ask(method, path, body) {
     const isPlain = typeof body === 'object' && !(body instanceof Blob) && !(body instanceof Uint8Array);
-    const { answer, text } = await fetched(path, {
+    const { answer, text } = await fetchWithRetry(path, {
         method,
         body: isPlain ? JSON.stringify(body) : /** @type {BodyInit | undefined} */ (body),
         headers: { ...authorization(), ...(isPlain ? { 'Content-Type': 'application/json' } : {}) },
@@ -72,7 +79,7 @@ export async function ask(method, path, body) {
 const SLOWEST_MS = 5000;
 const ASLEEP_MS = 90_000;
 
-/** All connections that are wanted; a computer that slept connects them anew. @type {Set<() => void>} */
+/** The reconnect callbacks of all connections, called when the computer wakes up or comes online. @type {Set<() => void>} */
 const desired = new Set();
 
 let seenAt = Date.now();
@@ -84,12 +91,12 @@ setInterval(() => {
 addEventListener('online', () => desired.forEach((again) => again()));
 
 /**
- * Keeps a websocket open, and opens it again when it breaks, until `close`.
+ * Opens a WebSocket, and reconnects with backoff until `close` is called.
  *
- * @param {string | (() => string)} path where to connect; a function is asked anew each time
+ * @param {string | (() => string)} path where to connect; a function is called for each attempt
  * @param {(message: any) => void} onMessage gets objects, and binary messages as Uint8Array
- * @param {{ onOpen?: () => void, onLost?: () => void, onFailed?: () => void, quietMs?: number }} [more] `onFailed`: it
- *     could not be opened, and is tried again; `quietMs`: one that says nothing for so long is taken for broken
+ * @param {{ onOpen?: () => void, onLost?: () => void, onFailed?: () => void, quietMs?: number }} [more] `onFailed`: an attempt to
+ *   connect failed, and will be retried; `quietMs`: the idle timeout, which causes a reconnect
  */
 export function connect(path, onMessage, more = {}) {
     const connected = signal(false);
@@ -152,7 +159,7 @@ export function connect(path, onMessage, more = {}) {
     open();
     return {
         connected,
-        /** @param {object | string | Uint8Array} message @returns {boolean} false when not connected: it is lost */
+        /** @param {object | string | Uint8Array} message @returns {boolean} false when not connected: the message is dropped */
         send(message) {
             if (socket?.readyState !== WebSocket.OPEN) return false;
             const isPlain = typeof message === 'object' && !(message instanceof Uint8Array);

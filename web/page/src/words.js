@@ -1,4 +1,4 @@
-// What the page says, in the reader's language.
+// Translates the user interface into English or Spanish.
 import { signal } from '@preact/signals';
 
 /** @typedef {'en' | 'es'} Language */
@@ -10,8 +10,8 @@ const first = kept ?? (navigator.languages.find((locale) => /^(en|es)\b/.test(lo
 export const language = signal(/** @type {Language} */ (first === 'es' ? 'es' : 'en'));
 document.documentElement.lang = language.value;
 
-/** @param {Language} next */
-export function speak(next) {
+/** Switches the page's language, and saves the choice in local storage. @param {Language} next */
+export function setLanguage(next) {
     language.value = next;
     localStorage.setItem(KEPT, next);
     document.documentElement.lang = next;
@@ -21,7 +21,7 @@ export function speak(next) {
 const words = {};
 
 /**
- * Adds a folder's words. A key begins with the folder's name: `home.start`.
+ * Registers a folder's translations, and throws on a duplicate key. A key begins with the folder's name: `home.start`.
  *
  * @param {Record<string, [en: string, es: string]>} more
  */
@@ -33,7 +33,9 @@ export function addWords(more) {
 }
 
 /**
- * The text of a key; `{name}` in it becomes the value of that name. What shows it changes with the language.
+ * Returns a key's translation, with each `{name}` replaced from `values`. Throws for an unknown key.
+ *
+ * A component that calls this function renders again when the language changes.
  *
  * @param {string} key
  * @param {Record<string, string | number>} [values]
@@ -44,5 +46,9 @@ export function say(key, values = {}) {
     return texts[language.value].replace(/\{(\w+)\}/g, (whole, name) => String(values[name] ?? whole));
 }
 
-/** The reader's own of two texts, for those that the server sends. @param {Texts} texts */
-export const localized = (texts) => texts[language.value] || texts.en;
+/**
+ * Selects the user's language from a text that the server sends in several languages. Falls back to English.
+ *
+ * @param {Texts} texts
+ */
+export const localize = (texts) => texts[language.value] || texts.en;

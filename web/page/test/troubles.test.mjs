@@ -1,7 +1,7 @@
 // What the overview calls a trouble.
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
-import { isCritical, troubledBy, troublesOf } from '../src/dashboard/troubles.js';
+import { isCritical, createTroublePredicate, troublesOf } from '../src/dashboard/troubles.js';
 
 /** @param {object[]} things */
 const byId = (things) => new Map(things.map((/** @type {any} */ thing) => [thing.name, { id: thing.name, ...thing }]));
@@ -32,13 +32,13 @@ test('services come in the order of their urgency', () => {
 
 test("the leader says which services are in trouble, unless it is Docker's", () => {
     const services = /** @type {ClusterService[]} */ ([{ id: 'overloaded', condition: 'healthy' }, { id: 'dependent', condition: 'waiting' }]);
-    assert.deepEqual(services.map(troubledBy({ lists: true, problems: [{ type: 'service', object: 'overloaded' }] })), [true, false]);
-    assert.deepEqual(services.map(troubledBy({ lists: false, problems: [] })), [false, true]);
+    assert.deepEqual(services.map(createTroublePredicate({ lists: true, problems: [{ type: 'service', object: 'overloaded' }] })), [true, false]);
+    assert.deepEqual(services.map(createTroublePredicate({ lists: false, problems: [] })), [false, true]);
 });
 
 test('a service with healthy tasks is in trouble when its route fails', () => {
     const services = /** @type {ClusterService[]} */ (['all', 'some', 'none'].map((id) => ({ id, condition: 'healthy' })));
     const list = { lists: true, problems: [{ type: 'route', object: 'all', severity: 'critical' }, { type: 'route', object: 'some', severity: 'warning' }] };
-    assert.deepEqual(services.map(troubledBy(list)), [true, true, false]);
+    assert.deepEqual(services.map(createTroublePredicate(list)), [true, true, false]);
     assert.deepEqual(services.map((service) => isCritical(list, service)), [true, false, false]);
 });

@@ -1,4 +1,4 @@
-// The teacher's page: who is where in which lesson, and what all are told.
+// The teacher's page: shows each student's progress, and sends messages and commands to all sessions.
 import './words.js';
 import { useEffect, useState } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
@@ -6,7 +6,7 @@ import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { Cell } from '../parts/Icon.js';
 import { Preferences } from '../parts/theme.js';
-import { attempt, tell } from '../parts/toasts.js';
+import { attempt, showToast } from '../parts/toasts.js';
 import { ask, Refusal } from '../server.js';
 import { say } from '../words.js';
 import { saveReport } from './report.js';
@@ -15,13 +15,13 @@ import { Students } from './Students.js';
 
 const LOOK_AGAIN_MS = 3000;
 
-/** Sessions and lessons, asked for again and again while the page is seen. */
+/** Loads the lessons once, and polls the sessions and the class's lock while the tab is visible. */
 function useClass() {
     const [sessions, setSessions] = useState(/** @type {Session[] | null} */ (null));
     const [lessons, setLessons] = useState(/** @type {LessonSummary[]} */ ([]));
     const [isLocked, setLocked] = useState(false);
     const [refusal, setRefusal] = useState('');
-    /** Counts the teacher's changes: each is shown at once. */
+    /** Counts the teacher's changes, so that each change triggers a poll at once. */
     const [changes, setChanges] = useState(0);
     useEffect(() => {
         let isOver = false;
@@ -58,9 +58,10 @@ async function sendMessage() {
     const formValues = await question({ title: say('class.message'), action: say('class.send'), fields });
     if (!formValues) return;
     const sent = await attempt(() => ask('POST', '/api/class/message', { text: formValues.text }).then(() => true));
-    if (sent) tell(say('class.sent'), 'good');
+    if (sent) showToast(say('class.sent'), 'good');
 }
 
+/** Renders the teacher's page: the actions for the whole class, and the table of sessions. */
 export function Class() {
     const { sessions, lessons, isLocked, refusal, refresh } = useClass();
     const [ran, setRan] = useState(/** @type {import('./Results.js').Ran | null} */ (null));

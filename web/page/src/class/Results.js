@@ -1,4 +1,4 @@
-// What a command to all came to, session by session.
+// The results of a command that the teacher ran in all sessions.
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
@@ -6,7 +6,11 @@ import { say } from '../words.js';
 /** @typedef {{ key: string, name?: string, machine?: string, status: number, output: string, errors: string }} Result */
 /** @typedef {{ command: string, results: Result[] }} Ran */
 
-/** @param {{ ran: Ran, sessions: Session[], onClose: () => void }} given */
+/**
+ * Renders each session's exit status and output, with failures expanded.
+ *
+ * @param {{ ran: Ran, sessions: Session[], onClose: () => void }} given
+ */
 export function Results({ ran, sessions, onClose }) {
     const { command, results } = ran;
     const well = results.filter((result) => result.status === 0).length;

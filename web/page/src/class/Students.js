@@ -6,7 +6,7 @@ import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { attempt } from '../parts/toasts.js';
-import { quoted } from '../picture/reasons.js';
+import { quote } from '../picture/reasons.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
 import { courseOf, verdictOf } from './report.js';
@@ -15,7 +15,11 @@ import { courseOf, verdictOf } from './report.js';
 const COLOURS = { making: 'busy', running: 'good', stopped: '', paused: 'warn', failed: 'bad' };
 const SOON_MINUTES = 10;
 
-/** A session may have any name, so its student's is shown too. @param {Session} session */
+/**
+ * Returns the session's name, preceded by the student's name unless the session's name begins with that.
+ *
+ * @param {Session} session
+ */
 const nameOf = ({ name, student }) => (name.startsWith(student) ? name : `${student}: ${name}`);
 
 /** @param {Session} session */
@@ -38,7 +42,7 @@ function Progress({ session, lessons }) {
 /** @param {{ session: Session }} given */
 function LastCheck({ session }) {
     const check = session.lesson?.check;
-    if (session.canRetry) return html`<div class="student-check"><span class="mark bad">${say('class.failed')}</span><p title=${session.note}>${quoted(session.note)}</p></div>`;
+    if (session.canRetry) return html`<div class="student-check"><span class="mark bad">${say('class.failed')}</span><p title=${session.note}>${quote(session.note)}</p></div>`;
     if (!check) return null;
     return html`<div class="student-check">
         <span class=${'mark ' + (check.passed ? 'good' : 'warn')}>${verdictOf(check)}</span> <small class="soft"><${Ago} at=${check.at} /></small>
@@ -77,7 +81,11 @@ function Actions({ session, isLocked, onChanged }) {
     </div>`;
 }
 
-/** @param {{ sessions: Session[], lessons: LessonSummary[], isLocked: boolean, onChanged: () => void }} given */
+/**
+ * Renders the table of sessions, with lesson progress, machines, remaining time and actions.
+ *
+ * @param {{ sessions: Session[], lessons: LessonSummary[], isLocked: boolean, onChanged: () => void }} given
+ */
 export function Students({ sessions, lessons, isLocked, onChanged }) {
     /** @type {import('../dashboard/Table.js').Column<Session>[]} */
     const columns = [

@@ -1,8 +1,10 @@
-// Tables for spreadsheets.
+// Serializes tables as CSV.
 
 /**
- * Students write names and the messages of checks, and a spreadsheet runs a cell that begins like a formula. A cell may
- * also begin after a comma or semicolon in the text, if the spreadsheet expects another separator.
+ * Quotes one CSV cell and prevents formula injection.
+ *
+ * Students control names and the messages of checks, and a spreadsheet runs a cell that begins like a formula. A cell may also
+ * begin after a comma or semicolon in the text, if the spreadsheet expects another separator.
  *
  * @param {string | number} value
  */
@@ -12,5 +14,10 @@ function cell(value) {
     return `"${line.replace(/(^|[,;])([ "]*[=+\-@＝＋－＠])/g, "$1'$2").replaceAll('"', '""')}"`;
 }
 
-/** Begins with the mark by which Excel recognises UTF-8. @param {(string | number)[][]} rows @param {',' | ';'} separator */
+/**
+ * Serializes rows as CSV, after the byte order mark by which Excel recognises UTF-8.
+ *
+ * @param {(string | number)[][]} rows
+ * @param {',' | ';'} separator
+ */
 export const csv = (rows, separator) => '\ufeff' + rows.map((row) => row.map(cell).join(separator) + '\r\n').join('');

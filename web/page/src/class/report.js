@@ -1,21 +1,26 @@
-// The class's progress as a file. It has no keys of sessions.
-import { language, localized, say } from '../words.js';
+// Exports the class's progress as a CSV file, which contains no session keys.
+import { language, localize, say } from '../words.js';
 import { csv } from './csv.js';
 
 /** The title and the number of steps of a session's lesson. @param {Session} session @param {LessonSummary[]} lessons */
 export function courseOf({ lesson }, lessons) {
     if (!lesson) return { title: '', steps: 0 };
     const known = lessons.find((course) => course.name === lesson.name);
-    return known ? { title: localized(known.title), steps: known.steps } : { title: lesson.name, steps: Math.max(lesson.step, ...lesson.passed) + 1 };
+    return known ? { title: localize(known.title), steps: known.steps } : { title: lesson.name, steps: Math.max(lesson.step, ...lesson.passed) + 1 };
 }
 
-/** @param {{ step: number, passed: boolean }} check */
+/** Returns the text that says whether a step's check passed. @param {{ step: number, passed: boolean }} check */
 export const verdictOf = ({ step, passed }) => say(passed ? 'class.check.passed' : 'class.check.failed', { step: step + 1 });
 
 /** `2026-12-26 10:30:00` in the reader's zone, which spreadsheets take for a time. @param {string | number} at */
 const localTime = (at) => new Date(at).toLocaleString('sv');
 
-/** @param {Session[]} sessions @param {LessonSummary[]} lessons */
+/**
+ * Downloads a CSV file with one row of lesson progress for each session.
+ *
+ * @param {Session[]} sessions
+ * @param {LessonSummary[]} lessons
+ */
 export function saveReport(sessions, lessons) {
     const head = ['student', 'session', 'began', 'lesson', 'step', 'done', 'steps', 'check', 'check.message', 'check.at'].map((key) => say('class.' + key));
     const rows = sessions.map((session) => {

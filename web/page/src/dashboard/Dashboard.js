@@ -1,4 +1,5 @@
-// The dashboard: one cluster, with a page for each thing in it. `panal dashboard` serves it, and each session has one.
+// The dashboard of one cluster, with a page for each object. `panal dashboard` serves the dashboard, and so does each playground
+// session.
 import '../picture/words.js';
 import './words.js';
 import { useSignal } from '@preact/signals';
@@ -17,24 +18,24 @@ import { say } from '../words.js';
 import { Loading, Missing } from './Page.js';
 import { useProblems } from './Problems.js';
 import { SECTIONS } from './sections.js';
-import { troubledBy } from './troubles.js';
+import { createTroublePredicate } from './troubles.js';
 
 /**
- * What each page gets.
+ * The context that every dashboard page receives.
  *
  * @typedef {object} Cluster
- * @property {string} scope where its calls begin: `/api/cluster` or `/api/sessions/KEY`
+ * @property {string} scope the prefix of API paths: `/api/cluster` or `/api/sessions/KEY`
  * @property {import('../live.js').Live} live
- * @property {Picture} picture the newest
- * @property {ReturnType<typeof useProblems>} problems only on the pages that judge services
+ * @property {Picture} picture the latest cluster state
+ * @property {ReturnType<typeof useProblems>} problems loaded only on the pages that show the health of services
  * @property {(service: ClusterService) => boolean} isTroubled
  * @property {import('../rights.js').Rights} rights
  * @property {boolean} isLimited the dashboard's key is not an administrator's
  * @property {(section: string, ...names: string[]) => string} link the address of a page: `link('services', 'web', 'logs')`
  */
 
-/** @param {string} part */
-function decoded(part) {
+/** Decodes a segment of a URL's path. A malformed segment is returned unchanged. @param {string} part */
+function decodePathSegment(part) {
     try {
         return decodeURIComponent(part);
     } catch {
@@ -45,13 +46,17 @@ function decoded(part) {
 /** @param {{ live: import('../live.js').Live }} given */
 const Stale = ({ live }) => html`<p class="stale-notice notice warn">${useFreshness(live).why}</p>`;
 
-/** @param {{ base: string, scope: string, back?: string }} given `base`: where its addresses begin; `back`: the session's page */
+/**
+ * Renders the header, the menu and the page that the URL selects, and keeps the live connection to the cluster.
+ *
+ * @param {{ base: string, scope: string, back?: string }} given `base`: the prefix of the pages' URLs; `back`: the session's page
+ */
 export function Dashboard({ base, scope, back }) {
     const live = useMemo(() => openLive(scope), [scope]);
     const about = useSignal(/** @type {{ name: string, readOnly?: boolean } | null} */ (null));
     const granted = useSignal(back ? EVERYTHING : null);
     const main = useRef(/** @type {HTMLElement | null} */ (null));
-    const [key = '', name, tab] = path.value.slice(base.length).split('/').filter(Boolean).map(decoded);
+    const [key = '', name, tab] = path.value.slice(base.length).split('/').filter(Boolean).map(decodePathSegment);
     const problems = useProblems(scope, ['', 'services', 'stacks'].includes(key) ? live.picture.value : null);
     useEffect(() => live.close, [live]);
     useEffect(() => {
@@ -59,7 +64,8 @@ export function Dashboard({ base, scope, back }) {
         if (live.connected.value) attempt(() => ask('GET', scope)).then((response) => (about.value = response ?? about.value));
     }, [live.connected.value]);
     useEffect(() => {
-        // A change of rights ends the stream of events, so they are read whenever the picture is fresh again. Until then, nothing is offered.
+        // A change of rights ends the event stream, so the rights are read whenever the data is live again. No action is offered
+        // before the first response.
         if (!back && live.connected.value) ask('GET', scope + '/rights').then((response) => (granted.value = response), () => (granted.value ??= NOTHING));
     }, [live.connected.value, live.freshness.value.state]);
     useEffect(() => {
@@ -85,7 +91,7 @@ export function Dashboard({ base, scope, back }) {
         if (live.ended.value) return html`<${Missing} text=${say('dashboard.ended')} />`;
         if (!picture || !about.value || (!granted.value && !isStale)) return html`<${Loading} />`;
         if (!Shown) return html`<${Missing} text=${say('dashboard.noPage')} />`;
-        return html`<${Shown} key=${key + '/' + name} cluster=${{ scope, live, picture, problems, isTroubled: troubledBy(problems.value), rights, link, isLimited: !granted.value?.admin }} name=${name} tab=${tab ?? ''} />`;
+        return html`<${Shown} key=${key + '/' + name} cluster=${{ scope, live, picture, problems, isTroubled: createTroublePredicate(problems.value), rights, link, isLimited: !granted.value?.admin }} name=${name} tab=${tab ?? ''} />`;
     }
 
     return html`<div class="dashboard" data-freshness=${live.freshness.value.state}>

@@ -4,7 +4,11 @@ import { formatAction, formatCause, useDecisions } from '../picture/decisions.js
 import { language, say } from '../words.js';
 import { Section } from './Page.js';
 
-/** Shows nothing for a swarm without decisions, such as Docker's. @param {{ cluster: import('./Dashboard.js').Cluster }} given */
+/**
+ * Renders the list of decisions, or nothing for a swarm without decisions, such as Docker's.
+ *
+ * @param {{ cluster: import('./Dashboard.js').Cluster }} given
+ */
 export function Decisions({ cluster }) {
     const { value: decisions = [], failure } = useDecisions(cluster.scope, cluster.picture);
     if (!decisions.length && !failure) return null;

@@ -1,6 +1,6 @@
-// All nodes, and the page of one.
+// The list of nodes, and the page of a single node.
 import { html } from '../parts/html.js';
-import { ofNode } from '../picture/actions.js';
+import { buildNodeMenu } from '../picture/actions.js';
 import { standingOf } from '../picture/Column.js';
 import { nameOf } from '../picture/scene.js';
 import { troubleOf } from '../picture/states.js';
@@ -27,7 +27,7 @@ const labelsOf = (node) => Object.entries(node.labels).map(([key, value]) => `${
 /** @param {{ node: ClusterNode }} given */
 const NodeMark = ({ node }) => html`<span class=${'mark ' + (isMissed(node) ? 'bad' : troubleOf(node) ? 'warn' : 'good')}>${stateOf(node)}</span>`;
 
-/** @param {{ cluster: Cluster }} given */
+/** Renders the table of nodes: missing nodes first, then managers, then workers. @param {{ cluster: Cluster }} given */
 export function Nodes({ cluster }) {
     const { picture, link } = cluster;
     /** @type {Map<string, number>} */
@@ -50,7 +50,11 @@ export function Nodes({ cluster }) {
     <//>`;
 }
 
-/** @param {{ cluster: Cluster, name: string }} given `name`: its id, or its host name */
+/**
+ * Renders a node's details, resource usage and tasks, and the forecast for the loss of the node.
+ *
+ * @param {{ cluster: Cluster, name: string }} given `name`: the node's id or host name
+ */
 export function NodePage({ cluster, name }) {
     const { picture, link, rights, scope } = cluster;
     const node = picture.nodes.get(name) ?? [...picture.nodes.values()].find((candidate) => candidate.name === name);
@@ -67,7 +71,7 @@ export function NodePage({ cluster, name }) {
         ['ID', html`<code>${node.id}</code>`],
         [say('picture.labels'), labelsOf(node).length > 0 && html`<span class="several">${labelsOf(node).map((label) => html`<code>${label}</code>`)}</span>`],
     ];
-    return html`<${Page} title=${node.name} above=${above} mark=${html`<${NodeMark} node=${node} />`} actions=${rights.admin && html`<${Actions} items=${ofNode(scope, node)} first=${0} />`}>
+    return html`<${Page} title=${node.name} above=${above} mark=${html`<${NodeMark} node=${node} />`} actions=${rights.admin && html`<${Actions} items=${buildNodeMenu(scope, node)} first=${0} />`}>
         ${isMissed(node) && html`<p class="notice bad">${say('dashboard.nodeMissed', { address: node.address })}</p>`}
         <${Facts} of=${facts} />
         <${Usage} cluster=${cluster} of=${{ kind: 'node', id: node.id }} />

@@ -1,4 +1,4 @@
-// The first page: what is wrong, then how much runs.
+// The dashboard's start page: problems first, then a summary of the cluster.
 import { useSignal } from '@preact/signals';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
@@ -19,7 +19,7 @@ import { isMissed, looksTroubled, troublesOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
 
-/** When a node dies, a hundred services may be short of a task. */
+/** Limits the problem cards shown at first. When a node fails, a hundred services may lack a task. */
 const FIRST_TROUBLES = 6;
 const EVENTS = 8;
 const STACKS = 12;
@@ -52,7 +52,7 @@ function Troubles({ cluster }) {
             ${hidden > 0 && html`<p><${Button} label=${say('dashboard.showMore', { count: hidden })} onClick=${() => (isWhole.value = true)} /></p>`}
         <//>`;
     }
-    // Old data proves nothing about now.
+    // Stale data must not be reported as healthy.
     if (live.freshness.value.state === 'stale' || !picture.reachable || !value || failure) return null;
     const changing = [...picture.services.values()].filter((service) => conditionOf(service)[0] === 'busy' || looksTroubled(service)).length;
     return html`<p class=${'verdict notice ' + (changing ? 'busy' : 'good')} role="status">
@@ -108,7 +108,7 @@ function Events({ cluster: { live } }) {
     return html`<ul class="lines card">${events.map((event) => html`<li><span class="grow">${eventText(event)}</span><span class="soft"><${Ago} at=${event.at} /></span></li>`)}</ul>`;
 }
 
-/** @param {{ cluster: Cluster }} given */
+/** Renders the cluster's problems, counts, resource usage, stacks, events and decisions. @param {{ cluster: Cluster }} given */
 export function Overview({ cluster }) {
     const title = say('dashboard.section.overview');
     if (!cluster.picture.nodes.size) return html`<${Page} title=${title}><${Missing} text=${cluster.picture.message || say('picture.none')} /><//>`;

@@ -1,14 +1,16 @@
-// The parts that the dashboard's pages are made of.
+// Layout components that the dashboard's pages share.
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Menu } from '../parts/Menu.js';
 import { say } from '../words.js';
 
 /**
+ * Renders a page's frame: breadcrumbs, title, status badge (`mark`), actions and tabs.
+ *
  * @param {{
  *   title: string, above?: [text: string, link: string][], mark?: unknown, actions?: unknown, fills?: boolean,
  *   tabs?: { label: string, link: string, isShown: boolean }[], children?: unknown,
- * }} given `above`: the pages that lead here; `fills`: the content is as high as the window, and scrolls by itself
+ * }} given `above`: the breadcrumbs; `fills`: the content is as high as the window, and scrolls by itself
  */
 export function Page({ title, above, mark, actions, tabs, fills, children }) {
     return html`<div class=${'page' + (fills ? ' fills' : '')}>
@@ -22,7 +24,11 @@ export function Page({ title, above, mark, actions, tabs, fills, children }) {
     </div>`;
 }
 
-/** @param {{ title: string, note?: unknown, actions?: unknown, children?: unknown }} given */
+/**
+ * Renders a titled section of a page, with an optional note and actions.
+ *
+ * @param {{ title: string, note?: unknown, actions?: unknown, children?: unknown }} given
+ */
 export function Section({ title, note, actions, children }) {
     return html`<section class="page-section">
         <header class="row"><h2>${title}</h2><span class="soft grow">${note}</span>${actions}</header>
@@ -30,19 +36,20 @@ export function Section({ title, note, actions, children }) {
     </section>`;
 }
 
-/** Names and values; what is empty is left out. @param {{ of: [name: string, value: unknown][] }} given */
+/** Renders a list of names and values, omitting empty values. @param {{ of: [name: string, value: unknown][] }} given */
 export function Facts({ of }) {
     const known = of.filter(([, value]) => value && !(Array.isArray(value) && !value.length));
     return html`<dl class="page-facts card">${known.map(([name, value]) => html`<div key=${name}><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
 }
 
+/** Renders a spinner as the placeholder for content that is loading. */
 export const Loading = () => html`<p class="page-empty soft"><span class="spinner" /> ${say('parts.loading')}</p>`;
 
-/** In place of a page or a list that is not there. @param {{ text: string }} given */
+/** Renders a message in place of a page or list that does not exist. @param {{ text: string }} given */
 export const Missing = ({ text }) => html`<p class="page-empty soft">${text}</p>`;
 
 /**
- * Shows an answer of `useAnswer` when it has come, and says so if it has not.
+ * Renders the state of a `useAnswer` request: a spinner, the response, or the error above the previous response.
  *
  * @template T
  * @param {{ answer: import('./answers.js').Answer<T>, children: (value: T) => unknown }} given
@@ -52,7 +59,11 @@ export function Answered({ answer: { value, failure }, children }) {
     ${value !== undefined ? children(value) : !failure && html`<${Loading} />`}`;
 }
 
-/** What can be done with the page's thing: the first few as buttons, the others in a menu. @param {{ items: import('../parts/Menu.js').Item[], first: number }} given */
+/**
+ * Renders the actions for the page's object: the `first` items as buttons, the rest in a menu.
+ *
+ * @param {{ items: import('../parts/Menu.js').Item[], first: number }} given
+ */
 export function Actions({ items, first }) {
     const buttons = items.slice(0, first).flatMap((item) => (typeof item === 'object' && 'label' in item && !item.disabled ? [item] : []));
     return html`${buttons.map((item) => html`<${Button} key=${item.label} icon=${item.icon} label=${item.label} onClick=${item.onSelect} />`)}

@@ -1,4 +1,4 @@
-// The swarm's own list of problems. Only Docker has none, and gets the rules of troubles.js.
+// Shows the problems that the leader reports. Docker reports none, so the rules of troubles.js apply there.
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { sentence } from '../parts/sentence.js';
@@ -10,11 +10,17 @@ import { isCritical, looksTroubled, urgencyOf } from './troubles.js';
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
 /** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string, follows: string }} Problem */
 
-/** Time alone makes a problem, so no event reports it. */
+/** The polling interval. A problem can arise merely because time passes, without any event. */
 const EVERY_MS = 3000;
 const EFFECTS = 12;
 
-/** @param {string} scope @param {Picture | null} picture null asks nothing @returns {import('./answers.js').Answer<{ lists: boolean, problems: Problem[] }>} */
+/**
+ * Polls the leader's list of problems. `lists` is false if the engine has no such list.
+ *
+ * @param {string} scope
+ * @param {Picture | null} picture null disables the request
+ * @returns {import('./answers.js').Answer<{ lists: boolean, problems: Problem[] }>}
+ */
 export const useProblems = (scope, picture) => useAnswer(picture?.reachable ? scope + '/problems' : null, [picture?.services.size], EVERY_MS);
 
 /** @param {Cluster} cluster @param {Problem} problem */
@@ -37,9 +43,12 @@ const effectList = (cluster, effects) =>
     </p>`;
 
 /**
- * A card for each cause, with its effects; the critical ones first. That of a service also has its tasks' last output.
+ * Returns a card for each root cause and its effects, critical problems first. A service's card includes the last output of a
+ * failed task.
  *
- * @param {Cluster} cluster @param {Problem[]} problems @param {number} detailed so many first cards may ask for output
+ * @param {Cluster} cluster
+ * @param {Problem[]} problems
+ * @param {number} detailed the number of leading cards that may request task output
  */
 export function problemCards(cluster, problems, detailed) {
     const serviceOf = (/** @type {Problem} */ problem) => (problem.type === 'service' ? cluster.picture.services.get(problem.object) : undefined);
@@ -59,7 +68,13 @@ export function problemCards(cluster, problems, detailed) {
         });
 }
 
-/** The card of a service that is in trouble. @param {Cluster} cluster @param {ClusterService} service @param {boolean} [isOnItsPage] */
+/**
+ * Renders the card, or cards, that explain an unhealthy service.
+ *
+ * @param {Cluster} cluster
+ * @param {ClusterService} service
+ * @param {boolean} [isOnItsPage]
+ */
 export function serviceCard(cluster, service, isOnItsPage) {
     if (looksTroubled(service)) return html`<${ServiceTrouble} key=${service.id} cluster=${cluster} service=${service} severity=${isCritical(cluster.problems.value, service) ? 'bad' : undefined} isOnItsPage=${isOnItsPage} />`;
     return problemCards(cluster, cluster.problems.value?.problems.filter(({ object }) => object === service.id) ?? [], 0);

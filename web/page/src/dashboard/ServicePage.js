@@ -1,9 +1,9 @@
-// One service: its state, its tasks and earlier ones, its logs, where it may run, and its spec.
+// The page of a service: state, current and previous tasks, logs, placement and spec.
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { Logs } from '../logs/Logs.js';
 import { html } from '../parts/html.js';
-import { ofService } from '../picture/actions.js';
+import { buildServiceMenu } from '../picture/actions.js';
 import { reasonOf } from '../picture/reasons.js';
 import { useRoutesOf } from '../routes/Routes.js';
 import { Traffic } from '../routes/Traffic.js';
@@ -59,7 +59,7 @@ function Summary({ cluster, service }) {
         <${Usage} cluster=${cluster} of=${{ kind: 'service', id: service.id }} />`;
 }
 
-/** What `panal service why` prints. @param {Given} given */
+/** Renders why each node accepts or rejects the service's tasks, like `panal service why`. @param {Given} given */
 function Placement({ cluster, service }) {
     /** @typedef {{ node: string, name: string, reason: string }} Verdict */
     const response = useAnswer(`${cluster.scope}/services/${service.id}/why`, [service, cluster.picture.nodes]);
@@ -77,7 +77,7 @@ function Placement({ cluster, service }) {
 /** @param {Given} given */
 function Spec({ cluster, service }) {
     const response = useAnswer(`${cluster.scope}/engine/services/${service.id}`, [service.updatedAt]);
-    // Most visits need no YAML, so it is loaded here. Until it has come, JSON shows the same.
+    // Most visits need no YAML, so the library is loaded lazily. Meanwhile the spec is shown as JSON.
     const write = useSignal((/** @type {unknown} */ value) => JSON.stringify(value, null, 2));
     useEffect(() => void import('yaml').then((yaml) => (write.value = (value) => yaml.stringify(value, { lineWidth: 0 }))), []);
     return html`<${Answered} answer=${response}>${(/** @type {any} */ whole) => html`<pre class="spec card" tabindex="0">${write.value(whole.Spec)}</pre>`}<//>`;
@@ -86,7 +86,11 @@ function Spec({ cluster, service }) {
 /** @param {Given} given */
 const ServiceLogs = ({ cluster, service }) => html`<${Logs} scope=${cluster.scope} picture=${cluster.picture} of=${{ kind: 'service', id: service.id, name: service.name }} />`;
 
-/** @param {{ cluster: Given['cluster'], name: string, tab: string }} given */
+/**
+ * Renders the selected tab of a service, which is looked up by name or id.
+ *
+ * @param {{ cluster: Given['cluster'], name: string, tab: string }} given
+ */
 export function ServicePage({ cluster, name, tab }) {
     const { picture, link, rights, scope } = cluster;
     const service = [...picture.services.values()].find((candidate) => candidate.name === name) ?? picture.services.get(name);
@@ -99,7 +103,7 @@ export function ServicePage({ cluster, name, tab }) {
         title=${service.name}
         above=${above}
         mark=${html`<${ServiceMark} cluster=${cluster} service=${service} />`}
-        actions=${rights.deploys(service.stack) && html`<${Actions} items=${ofService(scope, service)} first=${3} />`}
+        actions=${rights.deploys(service.stack) && html`<${Actions} items=${buildServiceMenu(scope, service)} first=${3} />`}
         tabs=${[...tabContent.keys()].map((key) => ({ label: say('dashboard.tab.' + (key || 'summary')), link: link('services', name, key), isShown: key === tab }))}
         fills=${tab === 'logs'}
     >

@@ -1,4 +1,4 @@
-// All services, those in trouble first.
+// The list of services, unhealthy services first.
 import { html } from '../parts/html.js';
 import { conditionOf } from '../picture/states.js';
 import { useUsageColumns } from '../usage/Usage.js';
@@ -10,25 +10,37 @@ import { isCritical, urgencyOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
 
-/** Tasks can be healthy while their clients get errors. @param {Cluster['problems']} problems @param {ClusterService} service @returns {[kind: string, text: string]} */
+/**
+ * Returns the CSS class and text of a service's status badge.
+ *
+ * A critical problem overrides a healthy condition, because tasks can be healthy while their clients get errors.
+ *
+ * @param {Cluster['problems']} problems
+ * @param {ClusterService} service
+ * @returns {[kind: string, text: string]}
+ */
 export function markOf(problems, service) {
     const [kind, text] = conditionOf(service);
     return isCritical(problems.value, service) ? ['bad', kind === 'good' ? say('dashboard.failing') : text] : [kind, text];
 }
 
-/** @param {{ cluster: Cluster, service: ClusterService }} given */
+/** Renders a service's status badge. @param {{ cluster: Cluster, service: ClusterService }} given */
 export function ServiceMark({ cluster, service }) {
     const [kind, text] = markOf(cluster.problems, service);
     return html`<span class=${'mark ' + kind}>${text}</span>`;
 }
 
-/** `2/3`: the tasks that run, or for a job those that have completed. @param {ClusterService} service */
+/** Formats running and desired tasks as `2/3`. For a job, counts the completed tasks. @param {ClusterService} service */
 export const tasksOf = (service) => `${service.mode.endsWith('job') ? service.completed : service.running}/${service.wanted}`;
 
-/** `8080 → 80` @param {ClusterService} service */
+/** Formats a service's published ports as `8080 → 80`. @param {ClusterService} service */
 export const portsOf = (service) => service.ports.map(({ published, target, protocol }) => `${published}\u00a0→\u00a0${target}${protocol === 'tcp' ? '' : '/' + protocol}`).join(', ');
 
-/** @param {{ cluster: Cluster, services: ClusterService[], searchable?: boolean }} given */
+/**
+ * Renders a table of services, the most urgent first.
+ *
+ * @param {{ cluster: Cluster, services: ClusterService[], searchable?: boolean }} given
+ */
 export function ServiceTable({ cluster, services, searchable }) {
     const { link, problems } = cluster;
     const rank = (/** @type {ClusterService} */ service) => (isCritical(problems.value, service) ? -1 : urgencyOf(service));
@@ -48,7 +60,7 @@ export function ServiceTable({ cluster, services, searchable }) {
     return html`<${Table} label=${say('picture.services')} rows=${rows} columns=${columns} keyOf=${(/** @type {ClusterService} */ service) => service.id} empty=${say('picture.noServices')} searchable=${searchable} />`;
 }
 
-/** @param {{ cluster: Cluster }} given */
+/** Renders the page that lists all services. @param {{ cluster: Cluster }} given */
 export function Services({ cluster }) {
     return html`<${Page} title=${say('dashboard.section.services')}><${ServiceTable} cluster=${cluster} services=${[...cluster.picture.services.values()]} searchable /><//>`;
 }

@@ -5,7 +5,7 @@ import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { say } from '../words.js';
 
-/** More rows are shown on request, so that thousands do not slow each change. */
+/** Limits the rows shown until the user requests more, so that thousands of rows do not slow each update. */
 const ROWS = 100;
 
 const collator = new Intl.Collator(undefined, { numeric: true, sensitivity: 'base' });
@@ -26,7 +26,7 @@ const collator = new Intl.Collator(undefined, { numeric: true, sensitivity: 'bas
 const compare = (one, other) => (typeof one === 'number' && typeof other === 'number' ? one - other : collator.compare(String(one), String(other)));
 
 /**
- * The rows that contain all words, in the order of a column.
+ * Returns the rows that contain all search words, sorted by the selected column.
  *
  * @template T
  * @param {T[]} rows in the order for equal values
@@ -34,7 +34,7 @@ const compare = (one, other) => (typeof one === 'number' && typeof other === 'nu
  * @param {string} search
  * @param {{ by: number, sign: number } | null} order
  */
-export function arranged(rows, columns, search, order) {
+export function filterAndSort(rows, columns, search, order) {
     const words = search.toLowerCase().split(/\s+/).filter(Boolean);
     /** @param {T} row */
     const textOf = (row) => columns.map((column) => (column.words ?? column.value)?.(row)).filter((cellValue) => typeof cellValue === 'string').join(' ').toLowerCase();
@@ -50,17 +50,19 @@ export function arranged(rows, columns, search, order) {
 export const byName = (one, other) => collator.compare(one.name, other.name);
 
 /**
+ * Renders a table with sortable columns, a search field and a button for more rows.
+ *
  * @template T
  * @param {{
  *   label: string, rows: T[], columns: Column<T>[], keyOf: (row: T) => string, empty: string, searchable?: boolean,
- * }} given `rows`: in the order to show until the reader sorts them; `searchable`: else only a long table is
+ * }} given `rows`: in the order to show until the reader sorts them; `searchable`: shows the search field for a short table too
  */
 export function Table({ label, rows, columns, keyOf, empty, searchable }) {
     const search = useSignal('');
     const order = useSignal(/** @type {{ by: number, sign: number } | null} */ (null));
     const most = useSignal(ROWS);
     if (!rows.length) return html`<p class="page-empty card soft">${empty}</p>`;
-    const found = arranged(rows, columns, search.value, order.value);
+    const found = filterAndSort(rows, columns, search.value, order.value);
     const classOf = (/** @type {Column<T>} */ column) => (column.isNumber ? 'number ' : '') + (column.isMinor ? 'minor' : '');
     /** @param {Column<T>} column @param {number} by */
     function head(column, by) {

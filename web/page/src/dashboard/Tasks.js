@@ -1,4 +1,4 @@
-// Tasks in a table, with the way to their logs and to a shell.
+// The table of tasks, with buttons that open a task's logs or a shell.
 import { useSignal } from '@preact/signals';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
@@ -14,10 +14,17 @@ import { Table } from './Table.js';
 /** @type {Record<import('../picture/states.js').Sense, string>} */
 const KINDS = { running: 'good', coming: 'busy', waiting: 'warn', bad: 'bad', done: '', leaving: '' };
 
-/** @param {ClusterTask} task */
+/** Returns whether a task is in a terminal state. @param {ClusterTask} task */
 export const hasEnded = (task) => ['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned'].includes(task.state);
 
-/** A node that is down cannot report that its tasks have ended. @param {Picture} picture @param {ClusterTask} task @returns {[kind: string, text: string]} */
+/**
+ * Returns the CSS class and text of a task's status badge. On a node that is down the state is unknown, because the node cannot
+ * report an exit.
+ *
+ * @param {Picture} picture
+ * @param {ClusterTask} task
+ * @returns {[kind: string, text: string]}
+ */
 function stateOf(picture, task) {
     const sense = senseOf(task);
     if (!hasEnded(task) && picture.nodes.get(task.node)?.state === 'down') return ['warn', say('dashboard.task.unknown')];
@@ -34,6 +41,8 @@ function whyOf(picture, task) {
 }
 
 /**
+ * Renders a table of tasks. With `isOfNode`, a column of images replaces the column of nodes.
+ *
  * @param {{ cluster: import('./Dashboard.js').Cluster, label: string, tasks: ClusterTask[], empty: string, isOfNode?: boolean }} given
  */
 export function TaskTable({ cluster, label, tasks, empty, isOfNode }) {

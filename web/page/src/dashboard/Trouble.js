@@ -1,4 +1,4 @@
-// One thing that is wrong: what it is, why, and the way to its page.
+// Cards that explain one problem and link to the affected object.
 import { LastOutput } from '../logs/LastOutput.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
@@ -11,7 +11,11 @@ import { Ago } from './formats.js';
 
 const LINES = 4;
 
-/** @param {{ kind: string, name: string, link?: string, mark?: string, at?: string, children?: unknown }} given */
+/**
+ * Renders the frame of a problem card: severity (`kind`), the object's name, status badge and time.
+ *
+ * @param {{ kind: string, name: string, link?: string, mark?: string, at?: string, children?: unknown }} given
+ */
 export function TroubleCard({ kind, name, link, mark, at, children }) {
     return html`<article class=${'trouble card ' + kind}>
         <header>
@@ -38,8 +42,11 @@ function reasonsOf(picture, service) {
 }
 
 /**
- * @param {{ cluster: Cluster, service: ClusterService, isOnItsPage?: boolean, isBrief?: boolean, severity?: string, children?: unknown }} given `isBrief`:
- *     without the last output, which costs a request; `severity`: the leader's word, if it has one
+ * Renders why a service is unhealthy: a paused update, failures, missing tasks and the last output.
+ *
+ * @param {{ cluster: Cluster, service: ClusterService, isOnItsPage?: boolean, isBrief?: boolean, severity?: string, children?:
+ *   unknown }} given `isBrief`:
+ *     without the last output, which costs a request; `severity`: the severity that the leader reports, if any
  */
 export function ServiceTrouble({ cluster, service, isOnItsPage, isBrief, severity, children }) {
     const [kind, text] = conditionOf(service);

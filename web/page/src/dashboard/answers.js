@@ -1,10 +1,10 @@
-// Asks the server for what the live picture does not contain.
+// A hook that fetches data which the live cluster state does not contain.
 import { useSignal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
 import { ask, Refusal } from '../server.js';
 import { say } from '../words.js';
 
-/** A service in a crash loop changes all the time; its page must not keep a manager busy. */
+/** The pause before a queued request. A service in a crash loop changes constantly, and the page must not keep a manager busy. */
 const PAUSE_MS = 250;
 
 /**
@@ -13,12 +13,13 @@ const PAUSE_MS = 250;
  */
 
 /**
- * The answer to a GET. One request is under way at a time, and a slow answer is awaited, never dropped for a newer
- * request.
+ * Fetches a path with GET, and returns the latest response, the error message and a function that refetches.
  *
- * @param {string | null} path null asks nothing
- * @param {unknown[]} [changes] it asks again when one of these changes
- * @param {number} [everyMs] and so long after each answer, while the tab is seen
+ * One request is in flight at a time. A slow response is awaited, never dropped for a newer request.
+ *
+ * @param {string | null} path null disables the request
+ * @param {unknown[]} [changes] dependencies whose change triggers a refetch
+ * @param {number} [everyMs] the polling delay after each response, while the tab is visible; 0 disables polling
  * @returns {Answer<any>}
  */
 export function useAnswer(path, changes = [], everyMs = 0) {

@@ -1,4 +1,4 @@
-// Times and sizes as people read them.
+// Formats times, numbers, sizes and image names for display.
 import { signal } from '@preact/signals';
 import { html } from '../parts/html.js';
 import { language } from '../words.js';
@@ -9,7 +9,7 @@ setInterval(() => (now.value = Date.now()), 5000);
 /** @type {[unit: Intl.RelativeTimeFormatUnit, seconds: number][]} */
 const UNITS = [['day', 86400], ['hour', 3600], ['minute', 60], ['second', 1]];
 
-/** Making a format costs more than a whole row of a table. */
+/** Caches the formatters of each language. Creating a formatter costs more than rendering a table row. */
 const FORMATS = Object.fromEntries(
     ['en', 'es'].map((locale) => [
         locale,
@@ -21,7 +21,11 @@ const FORMATS = Object.fromEntries(
     ]),
 );
 
-/** `3 min. ago`, or `in 2 hr.`; the exact time is its tip. @param {{ at: string }} given RFC 3339; empty shows nothing */
+/**
+ * Renders a relative time such as `3 min. ago` or `in 2 hr.`, with the exact time as tooltip.
+ *
+ * @param {{ at: string }} given RFC 3339; empty shows nothing
+ */
 export function Ago({ at }) {
     const time = Date.parse(at);
     if (!time) return null;
@@ -33,15 +37,19 @@ export function Ago({ at }) {
     return html`<time datetime=${at} title=${date.format(time)}>${relative.format(count, unit)}</time>`;
 }
 
-/** With one decimal at most. @param {number} value */
+/** Formats a number in the user's language, with at most one decimal. @param {number} value */
 export const number = (value) => FORMATS[language.value].number.format(value);
 
-/** `1.5 GiB` @param {number} bytes */
+/** Formats bytes in binary units, such as `1.5 GiB`. @param {number} bytes */
 export function size(bytes) {
     const step = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
     const value = bytes / 1024 ** step;
     return `${number(value < 10 ? value : Math.round(value))}\u00a0${['B', 'KiB', 'MiB', 'GiB', 'TiB'][step]}`;
 }
 
-/** A narrow column cuts the name's beginning, because its tag tells releases apart. @param {string} image */
+/**
+ * Renders an image name that a narrow column truncates at the start, because the tag distinguishes releases.
+ *
+ * @param {string} image
+ */
 export const imageCell = (image) => html`<code class="cut" dir="rtl" title=${image}><bdi dir="ltr">${image.replace(/(:[^/]+)@.*/, '$1')}</bdi></code>`;

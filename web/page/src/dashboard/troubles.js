@@ -1,4 +1,4 @@
-// What is wrong with a swarm of Docker, the worst first, and the marks of nodes and services. It decides, and has no words.
+// Rules that classify nodes and services, and that find the problems of a Docker swarm. The texts for users are elsewhere.
 
 /**
  * @typedef {{ key: string, kind: 'bad' | 'warn' } & (
@@ -10,33 +10,53 @@
 const CONDITIONS = { crashing: 'bad', failed: 'bad', paused: 'bad', degraded: 'warn', waiting: 'warn' };
 const WORST_FIRST = Object.keys(CONDITIONS);
 
-/** @param {ClusterService} service */
+/**
+ * Returns whether a service's condition needs an operator, regardless of the leader's list of problems.
+ *
+ * @param {ClusterService} service
+ */
 export const looksTroubled = (service) => service.condition in CONDITIONS;
 
 /**
- * Whether a service needs an operator: the leader's word, if it has a list.
+ * Returns a test of whether a service needs an operator: by the leader's list of problems, or without a list by `looksTroubled`.
  *
  * @param {{ lists: boolean, problems: { type: string, object: string }[] } | undefined} list
  * @returns {(service: ClusterService) => boolean}
  */
-export function troubledBy(list) {
+export function createTroublePredicate(list) {
     const listed = new Set(list?.problems.filter(({ type }) => type === 'service' || type === 'route').map(({ object }) => object));
     return list?.lists ? (service) => listed.has(service.id) : looksTroubled;
 }
 
-/** A route's problem has the id of its service. @param {{ problems: { severity: string, object: string }[] } | undefined} list @param {ClusterService} service */
+/**
+ * Returns whether a service or one of its routes has a critical problem. A route's problem carries the service's id.
+ *
+ * @param {{ problems: { severity: string, object: string }[] } | undefined} list
+ * @param {ClusterService} service
+ */
 export const isCritical = (list, service) => Boolean(list?.problems.some(({ severity, object }) => object === service.id && severity === 'critical'));
 
-/** Sorts services that need an operator before all others. @param {ClusterService} service */
+/** Returns a sort key that puts services in the worst condition first. @param {ClusterService} service */
 export const urgencyOf = (service) => (looksTroubled(service) ? WORST_FIRST.indexOf(service.condition) : WORST_FIRST.length);
 
-/** A drained node is switched off on purpose, unless the managers need its vote. @param {ClusterNode} node */
+/**
+ * Returns whether a node is unexpectedly down or unreachable.
+ *
+ * A drained worker counts as switched off on purpose. A drained manager does not, because the quorum needs its vote.
+ *
+ * @param {ClusterNode} node
+ */
 export function isMissed(node) {
     if (node.reachability === 'unreachable') return true;
     return node.state !== 'ready' && (node.availability !== 'drain' || node.role === 'manager');
 }
 
-/** @param {Picture} picture @returns {Trouble[]} */
+/**
+ * Derives problems from the cluster state, worst first: quorum, missing nodes, unhealthy services.
+ *
+ * @param {Picture} picture
+ * @returns {Trouble[]}
+ */
 export function troublesOf(picture) {
     const nodes = [...picture.nodes.values()];
     const managers = nodes.filter((node) => node.role === 'manager');

@@ -1,11 +1,13 @@
-// An editor for one file; its library comes when the first file is opened.
+// The editor for one file. CodeMirror is loaded when the first file is opened.
 import { useEffect, useRef } from 'preact/hooks';
 import { html } from '../parts/html.js';
 
 /**
+ * Renders a text editor, which is recreated when `path` changes.
+ *
  * @param {{
  *   path: string, text: string, reader: { current: () => string }, onChange: () => void, onSave: () => void,
- * }} given `reader` gets the function that gives the text as it is now
+ * }} given `reader` receives a function that returns the current text
  */
 export function Editor({ path, text, reader, onChange, onSave }) {
     const place = useRef(/** @type {HTMLElement | null} */ (null));

@@ -1,10 +1,10 @@
-// A machine's files: the tree on the left, the open file on the right.
+// The file browser of a playground machine: the tree on the left, the open file on the right.
 import { useSignal, useSignalEffect } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
-import { attempt, tell } from '../parts/toasts.js';
+import { attempt, showToast } from '../parts/toasts.js';
 import { mayLeave, useUnsaved } from '../parts/unsaved.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
@@ -16,6 +16,8 @@ import { arrived, uploadAll } from './upload.js';
 const MOST_BYTES = 4 << 20;
 
 /**
+ * Renders a machine's file browser, which creates, edits, uploads and removes files.
+ *
  * @typedef {{ path: string, text: string, isChanged: boolean }} OpenFile
  * @param {{ place: string, machine: string, pane: string }} given `place` is `/api/sessions/KEY/machines/NAME`; `pane` is its pane's id
  */
@@ -36,7 +38,7 @@ export function FilesPane({ place, machine, pane }) {
     async function open(entry) {
         if (entry.directory) return tree.toggle(entry.path);
         if (entry.path === file.value?.path || !(await mayLeave(pane))) return;
-        if (entry.size > MOST_BYTES) return tell(say('files.tooBigToEdit'), 'bad');
+        if (entry.size > MOST_BYTES) return showToast(say('files.tooBigToEdit'), 'bad');
         const response = await attempt(async () => {
             const got = await fetch(url(entry.path));
             if (!got.ok) throw new Error((await got.json()).message);
@@ -44,7 +46,7 @@ export function FilesPane({ place, machine, pane }) {
         });
         if (!response) return;
         const bytes = new Uint8Array(response);
-        if (bytes.subarray(0, 8000).includes(0)) return tell(say('files.noText', { path: entry.path }), 'bad');
+        if (bytes.subarray(0, 8000).includes(0)) return showToast(say('files.noText', { path: entry.path }), 'bad');
         file.value = { path: entry.path, text: new TextDecoder().decode(bytes), isChanged: false };
     }
     async function save() {

@@ -1,10 +1,12 @@
-// The tree of files; arrow keys go through it.
+// The file tree, with keyboard navigation.
 import { useSignal } from '@preact/signals';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { say } from '../words.js';
 
 /**
+ * Renders the entries of the expanded directories, with a download link for each file.
+ *
  * @typedef {import('./directories.js').Entry} Entry
  * @param {{
  *   tree: ReturnType<typeof import('./directories.js').openTree>, current?: string, href: (path: string) => string,

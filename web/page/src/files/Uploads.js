@@ -1,10 +1,11 @@
-// How far the files are that are being sent.
+// Shows the progress of file uploads.
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { say } from '../words.js';
 import { dismiss, uploads } from './upload.js';
 
+/** Renders a progress bar or an error for each upload. */
 export function Uploads() {
     if (!uploads.value.length) return null;
     return html`<section class="uploads card" aria-label=${say('files.uploads')}>

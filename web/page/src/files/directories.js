@@ -1,13 +1,21 @@
-// A machine's directories, as far as they were opened.
+// The state of the file tree: caches the listings of a machine's expanded directories.
 import { signal } from '@preact/signals';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
 
 /** @typedef {{ name: string, path: string, directory: boolean, size: number, depth: number }} Entry */
 
-/** @param {string} place `/api/sessions/KEY/machines/NAME` */
+/**
+ * Creates the state of a machine's file tree, which starts at `/root`.
+ *
+ * @param {string} place `/api/sessions/KEY/machines/NAME`
+ */
 export function openTree(place) {
-    /** What is in each open directory. @type {import('@preact/signals').Signal<Map<string, Omit<Entry, 'depth'>[]>>} */
+    /**
+     * The entries of each expanded directory, by path.
+     *
+     * @type {import('@preact/signals').Signal<Map<string, Omit<Entry, 'depth'>[]>>}
+     */
     const open = signal(new Map());
     const top = signal('/root');
     /** The directory that new files go into. */
@@ -44,7 +52,7 @@ export function openTree(place) {
             open.value = left;
             chosen.value = path.replace(/\/[^/]*$/, '') || '/';
         },
-        /** @param {string} path */
+        /** Makes a directory the root of the tree. @param {string} path */
         async go(path) {
             top.value = path;
             await show(path);
@@ -54,7 +62,7 @@ export function openTree(place) {
             const read_ = await Promise.all(paths.map(read));
             open.value = new Map(paths.flatMap((path, at) => (read_[at] ? [[path, read_[at]]] : [])));
         },
-        /** All that is seen, from above to below. @returns {Entry[]} */
+        /** Returns the visible entries in display order. @returns {Entry[]} */
         rows() {
             /** @param {string} path @param {number} depth @returns {Entry[]} */
             const below = (path, depth) =>

@@ -1,4 +1,4 @@
-// CodeMirror, as the page uses it. Loaded only when a file is opened.
+// Configures CodeMirror. This module is loaded only when a file is opened.
 import { indentWithTab } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { HighlightStyle, indentUnit, StreamLanguage, syntaxHighlighting } from '@codemirror/language';
@@ -32,7 +32,7 @@ const colours = HighlightStyle.define([
     { tag: tags.invalid, color: 'var(--bad)' },
 ]);
 
-/** Enough for shell scripts and Dockerfiles: comments, strings, and the first word. */
+/** A minimal highlighter for shell scripts and Dockerfiles: comments, strings, variables and a line's first word. */
 const script = StreamLanguage.define({
     startState: () => ({ isFirst: true }),
     token(stream, state) {
@@ -48,8 +48,13 @@ const script = StreamLanguage.define({
     },
 });
 
-/** Marks what is no YAML. @param {EditorView} view @returns {import('@codemirror/lint').Diagnostic[]} */
-function mistakes(view) {
+/**
+ * Returns the document's YAML syntax errors.
+ *
+ * @param {EditorView} view
+ * @returns {import('@codemirror/lint').Diagnostic[]}
+ */
+function findYamlErrors(view) {
     const documents = parseAllDocuments(view.state.doc.toString(), { prettyErrors: false, merge: true });
     const found = 'empty' in documents ? documents.errors : documents.flatMap((parsed) => parsed.errors);
     const end = view.state.doc.length;
@@ -57,8 +62,10 @@ function mistakes(view) {
 }
 
 /**
+ * Creates a CodeMirror editor inside `parent`.
+ *
  * @param {HTMLElement} parent
- * @param {string} path its end tells the language
+ * @param {string} path the file's path, whose suffix selects the syntax
  * @param {string} text
  * @param {{ current: { onChange: () => void, onSave: () => void } }} heard
  */
@@ -71,7 +78,7 @@ export function edit(parent, path, text, heard) {
             extensions: [
                 keymap.of([{ key: 'Mod-s', run: save, preventDefault: true }, indentWithTab]),
                 basicSetup,
-                /\.(ya?ml|json)$/.test(path) ? [yaml(), linter(mistakes), lintGutter()] : /(\.sh|file|\.conf|\.env)$/i.test(path) ? script : [],
+                /\.(ya?ml|json)$/.test(path) ? [yaml(), linter(findYamlErrors), lintGutter()] : /(\.sh|file|\.conf|\.env)$/i.test(path) ? script : [],
                 indentUnit.of('  '),
                 theme,
                 syntaxHighlighting(colours),

@@ -1,4 +1,4 @@
-// Files on their way to a machine.
+// Uploads files to a playground machine, and tracks the progress.
 import { signal } from '@preact/signals';
 import { withoutKeys } from '../server.js';
 import { say } from '../words.js';
@@ -12,9 +12,9 @@ const FAILED_SHOWN_MS = 20_000;
  * @typedef {{ id: number, name: string, target: string, size: number, sent: number, error: string, isDone: boolean, cancel: () => void }} Progress
  */
 
-/** Those on their way, and those just arrived. @type {import('@preact/signals').Signal<Progress[]>} */
+/** The uploads that are queued, running or recently ended. @type {import('@preact/signals').Signal<Progress[]>} */
 export const uploads = signal([]);
-/** Counts those that arrived, so that lists of files are read anew. */
+/** Counts completed uploads, so that file trees refresh. */
 export const arrived = signal(0);
 
 let count = 0;
@@ -24,10 +24,16 @@ function update(id, changed) {
     uploads.value = uploads.value.map((transfer) => (transfer.id === id ? { ...transfer, ...changed } : transfer));
 }
 
-/** @param {number} id */
+/** Removes an upload from the progress list. @param {number} id */
 export const dismiss = (id) => (uploads.value = uploads.value.filter((transfer) => transfer.id !== id));
 
-/** The browser tells how far it is only by this old interface. @param {string} url @param {Blob} body @param {number} id */
+/**
+ * Uploads one file, and resolves to true on success. Only XMLHttpRequest reports upload progress.
+ *
+ * @param {string} url
+ * @param {Blob} body
+ * @param {number} id
+ */
 function put(url, body, id) {
     return new Promise((done) => {
         const request = new XMLHttpRequest();
@@ -89,9 +95,14 @@ export async function uploadAll(place, machine, directory, files) {
     setTimeout(() => waiting.forEach(({ id }) => dismiss(id)), FAILED_SHOWN_MS);
 }
 
-/** All files in what was dropped, those in directories too. @param {DataTransfer} transfer @returns {Promise<Upload[]>} */
-export async function dropped(transfer) {
-    // What was dropped is gone after the first wait: all entries are taken before it.
+/**
+ * Returns all files of a drag and drop, including the files inside directories.
+ *
+ * @param {DataTransfer} transfer
+ * @returns {Promise<Upload[]>}
+ */
+export async function collectDroppedFiles(transfer) {
+    // The dropped items become invalid after the first `await`, so all entries are read first.
     const entries = [...transfer.items].flatMap((item) => item.webkitGetAsEntry() ?? []);
     if (!entries.length) return [...transfer.files].map((file) => ({ file, path: file.name }));
     return (await Promise.all(entries.map(filesIn))).flat();

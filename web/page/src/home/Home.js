@@ -1,12 +1,12 @@
-// Where a session is begun, and found again.
+// The playground's home page, which starts new sessions and lists existing sessions.
 import { useSignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Cell, Icon } from '../parts/Icon.js';
 import { Preferences } from '../parts/theme.js';
-import { quoted } from '../picture/reasons.js';
-import { go } from '../route.js';
+import { quote } from '../picture/reasons.js';
+import { navigate } from '../route.js';
 import { area } from '../session/layout.js';
 import { say } from '../words.js';
 import { Lessons } from './Lessons.js';
@@ -15,12 +15,13 @@ import { NoRight } from './NoRight.js';
 import { Sessions } from './Sessions.js';
 import { Templates } from './Templates.js';
 
-/** What a session is begun with. @typedef {{ template?: string, lesson?: string }} Beginning */
+/** The template or lesson from which a session is created. @typedef {{ template?: string, lesson?: string }} Beginning */
 
+/** Renders the templates, lessons and sessions, or the token form for a user without access. */
 export function Home() {
     const me = useMe();
     const nameField = useRef(/** @type {HTMLInputElement | null} */ (null));
-    /** What is being begun: a template's or a lesson's name. */
+    /** The name of the template or lesson whose session is being created. */
     const busy = useSignal('');
     const full = useSignal('');
     useEffect(() => {
@@ -36,7 +37,7 @@ export function Home() {
         busy.value = '';
         if (!session) return;
         area.value = beginning.lesson ? 'lesson' : 'panes';
-        go('/s/' + session.key);
+        navigate('/s/' + session.key);
     }
 
     const { role, machines, hours, version } = me.value ?? {};
@@ -63,7 +64,7 @@ export function Home() {
                     <small class="soft">${say('home.nameWhat')}</small>
                 </label>`}
                 ${full.value && html`<div class="home-full card" role="alert">
-                    <${Icon} name="warning" /><div><strong>${say('home.full')}</strong><p>${quoted(full.value)}</p><p class="soft">${say('home.fullWhat')}</p></div>
+                    <${Icon} name="warning" /><div><strong>${say('home.full')}</strong><p>${quote(full.value)}</p><p class="soft">${say('home.fullWhat')}</p></div>
                 </div>`}
                 <${Templates} busy=${busy.value} most=${machines} isTeacher=${role === 'teacher'} onBegin=${begin} />
                 <${Lessons} busy=${busy.value} onBegin=${begin} />

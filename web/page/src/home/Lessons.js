@@ -1,13 +1,17 @@
-// The lessons: each begins a session of its own.
+// The home page's list of lessons.
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
-import { localized, say } from '../words.js';
+import { localize, say } from '../words.js';
 
-/** @param {{ busy: string, onBegin: (beginning: import('./Home.js').Beginning) => void }} given */
+/**
+ * Renders a button for each lesson, which starts a new session.
+ *
+ * @param {{ busy: string, onBegin: (beginning: import('./Home.js').Beginning) => void }} given
+ */
 export function Lessons({ busy, onBegin }) {
     const lessons = useSignal(/** @type {LessonSummary[]} */ ([]));
     useEffect(() => {
@@ -22,10 +26,10 @@ export function Lessons({ busy, onBegin }) {
                     <button type="button" class="card choice" disabled=${busy} onClick=${() => onBegin({ lesson: lesson.name })}>
                         <span class="row">
                             ${busy === lesson.name ? html`<span class="spinner" />` : html`<${Icon} name="book" />`}
-                            <strong class="grow">${localized(lesson.title)}</strong>
+                            <strong class="grow">${localize(lesson.title)}</strong>
                             <span class="soft">${say('home.steps', { steps: lesson.steps })}</span>
                         </span>
-                        <span class="soft">${localized(lesson.description)}</span>
+                        <span class="soft">${localize(lesson.description)}</span>
                     </button>
                 </li>`,
             )}

@@ -1,9 +1,13 @@
-// For who came without a token: the link has it.
+// The form for a visitor without a valid access token.
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
 
-/** @param {{ title?: string, what?: string }} given */
+/**
+ * Renders a form that accepts a token, or a link with a token, and reloads the page with the token.
+ *
+ * @param {{ title?: string, what?: string }} given
+ */
 export function NoRight({ title = say('home.noRight'), what = say('home.noRightWhat') }) {
     /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
     function enter(event) {

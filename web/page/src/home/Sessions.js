@@ -1,4 +1,4 @@
-// Sessions to go back to: a teacher sees all, others those that were opened in this browser.
+// Lists existing sessions: all for a teacher, otherwise the sessions that were opened in this browser.
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
@@ -13,8 +13,12 @@ import { sessionName } from '../session/names.js';
 
 const AGAIN_MS = 5000;
 
-/** @returns {Promise<Session[]>} */
-async function mine() {
+/**
+ * Fetches the sessions that were opened in this browser, and forgets sessions that no longer exist.
+ *
+ * @returns {Promise<Session[]>}
+ */
+async function fetchRememberedSessions() {
     const found = await Promise.all(
         remembered.peek().map(async ({ key }) => {
             try {
@@ -28,11 +32,15 @@ async function mine() {
     return found.flat();
 }
 
-/** @param {{ isTeacher: boolean }} given */
+/**
+ * Polls and renders the list of sessions, each with a link and a button to close the session.
+ *
+ * @param {{ isTeacher: boolean }} given
+ */
 export function Sessions({ isTeacher }) {
     const sessions = useSignal(/** @type {Session[]} */ ([]));
     async function read() {
-        sessions.value = (isTeacher ? await attempt(() => ask('GET', '/api/sessions')) : await mine()) ?? sessions.value;
+        sessions.value = (isTeacher ? await attempt(() => ask('GET', '/api/sessions')) : await fetchRememberedSessions()) ?? sessions.value;
     }
     useEffect(() => {
         read();

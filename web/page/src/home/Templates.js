@@ -1,21 +1,25 @@
-// The forms that a session can have.
+// The home page's list of templates, which define a new session's machines.
 import { useRef } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
-import { attempt, tell } from '../parts/toasts.js';
+import { attempt, showToast } from '../parts/toasts.js';
 import { ask } from '../server.js';
 import { refreshTemplates, useTemplates } from '../session/templates.js';
 import { say } from '../words.js';
 
-/** Its machines as cells: managers are filled. @param {{ managers: number, machines: number }} given */
+/** Draws a template's machines as hexagons, with managers filled. @param {{ managers: number, machines: number }} given */
 function Cells({ managers, machines }) {
     return html`<svg class="cells" width=${machines * 18} height="20" viewBox=${`0 0 ${machines * 18} 20`} aria-hidden="true">
         ${Array.from({ length: machines }, (_, at) => html`<path class=${at < managers ? 'manager' : 'worker'} transform=${`translate(${at * 18} 0)`} d="M9 1.5l7 4v9l-7 4-7-4v-9z" />`)}
     </svg>`;
 }
 
-/** @param {{ busy: string, most: number, isTeacher: boolean, onBegin: (beginning: import('./Home.js').Beginning) => void }} given */
+/**
+ * Renders a button for each template, disabled above `most` machines. A teacher can also upload and remove templates.
+ *
+ * @param {{ busy: string, most: number, isTeacher: boolean, onBegin: (beginning: import('./Home.js').Beginning) => void }} given
+ */
 export function Templates({ busy, most, isTeacher, onBegin }) {
     const templates = useTemplates();
     const picker = useRef(/** @type {HTMLInputElement | null} */ (null));
@@ -25,7 +29,7 @@ export function Templates({ busy, most, isTeacher, onBegin }) {
         currentTarget.value = '';
         const made = file && (await attempt(async () => ask('POST', '/api/templates', await file.text())));
         if (!made) return;
-        tell(say('home.templateAdded', { name: made.name }), 'good');
+        showToast(say('home.templateAdded', { name: made.name }), 'good');
         await refreshTemplates();
     }
     /** @param {string} name */

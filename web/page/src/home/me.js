@@ -1,19 +1,19 @@
-// Who uses this browser.
+// The current user's identity, and the creation of sessions in that user's name.
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { question } from '../parts/dialogs.js';
-import { kept } from '../parts/kept.js';
-import { attempt, tell } from '../parts/toasts.js';
+import { createStoredSignal } from '../parts/kept.js';
+import { attempt, showToast } from '../parts/toasts.js';
 import { ask, Refusal } from '../server.js';
 import { say } from '../words.js';
 
 const me = signal(/** @type {Me | null} */ (null));
 
-/** Tells this browser from the others of a class, which may all have one address. */
-const studentId = kept('student.id', crypto.getRandomValues(new Uint32Array(4)).join('-'));
-export const studentName = kept('student.name', '');
+/** A random id that identifies this browser, because a whole class may share one IP address. */
+const studentId = createStoredSignal('student.id', crypto.getRandomValues(new Uint32Array(4)).join('-'));
+export const studentName = createStoredSignal('student.name', '');
 
-/** Null until the server has answered. */
+/** Returns a signal with the response of `/api/me`, which is null until the server has responded. */
 export function useMe() {
     useEffect(() => {
         if (!me.value) attempt(() => ask('GET', '/api/me')).then((response) => (me.value = response ?? null));
@@ -21,7 +21,10 @@ export function useMe() {
     return me;
 }
 
-/** Asks a student who has come by another's link, and so has not seen the first page. */
+/**
+ * Prompts for the student's name if none is stored, and returns whether there is a name now. A student who followed a shared link
+ * has skipped the home page.
+ */
 async function hasName() {
     if (!studentName.value.trim()) {
         const fields = [{ name: 'name', label: say('home.name'), required: true, hint: say('home.nameWhat') }];
@@ -31,7 +34,7 @@ async function hasName() {
 }
 
 /**
- * Creates a session, in a student's name if this is a student, or says why not.
+ * Creates a session, in the student's name if the user is a student. On failure, shows the reason and returns undefined.
  *
  * @param {string} path
  * @param {object} [desired]
@@ -48,8 +51,8 @@ export async function createSession(path, desired = {}, onFull) {
         } catch (refusal) {
             if (!(refusal instanceof Refusal)) throw refusal;
             if (refusal.status === 507 && onFull) onFull(refusal.message);
-            else if (refusal.status === 423) tell(say('home.locked'), 'bad');
-            else if (refusal.status === 429) tell(say('home.enough'), 'bad');
+            else if (refusal.status === 423) showToast(say('home.locked'), 'bad');
+            else if (refusal.status === 429) showToast(say('home.enough'), 'bad');
             else throw refusal;
             return undefined;
         }

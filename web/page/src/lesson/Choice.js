@@ -1,11 +1,15 @@
-// Which lesson shall it be?
+// The lesson picker inside a session.
 import { useEffect, useState } from 'preact/hooks';
 import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
-import { localized, say } from '../words.js';
+import { localize, say } from '../words.js';
 
-/** @param {{ onChoose: (lesson: LessonSummary) => void }} given */
+/**
+ * Renders a button for each lesson. An invalid lesson is disabled and shows its error.
+ *
+ * @param {{ onChoose: (lesson: LessonSummary) => void }} given
+ */
 export function Choice({ onChoose }) {
     const [lessons, setLessons] = useState(/** @type {LessonSummary[]} */ ([]));
     useEffect(() => {
@@ -17,8 +21,8 @@ export function Choice({ onChoose }) {
             ${lessons.map(
                 (lesson) => html`<li key=${lesson.name}>
                     <button type="button" class="card" disabled=${Boolean(lesson.problem)} onClick=${() => onChoose(lesson)}>
-                        <strong>${localized(lesson.title)}</strong>
-                        <span>${lesson.problem ? say('lesson.broken', { problem: lesson.problem }) : localized(lesson.description)}</span>
+                        <strong>${localize(lesson.title)}</strong>
+                        <span>${lesson.problem ? say('lesson.broken', { problem: lesson.problem }) : localize(lesson.description)}</span>
                         ${!lesson.problem && html`<small>${say('lesson.steps', { steps: lesson.steps })}</small>`}
                     </button>
                 </li>`,

@@ -1,4 +1,4 @@
-// A lesson's text beside the terminals: read, do, check, go on.
+// The lesson panel beside the terminals.
 import './words.js';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
@@ -8,7 +8,7 @@ import { Icon } from '../parts/Icon.js';
 import { Menu } from '../parts/Menu.js';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
-import { language, localized, say } from '../words.js';
+import { language, localize, say } from '../words.js';
 import { Choice } from './Choice.js';
 import { Text } from './Text.js';
 
@@ -60,6 +60,8 @@ function Answer({ verdict }) {
 }
 
 /**
+ * Renders the current step with buttons to check, navigate and reset, or the picker if the session has no lesson.
+ *
  * @param {{
  *   session: Session,
  *   live: import('../live.js').Live,
@@ -85,15 +87,19 @@ export function Lesson({ session, live, run }) {
         top.current?.scrollTo(0, 0);
     }, [name, at]);
 
-    /** Shows a step. One that is new to the machines may have something to show in the first one's terminal. @param {number} step */
-    const turn = (step) =>
+    /**
+     * Switches to a step. On the first visit, the server may return a command to run in the first machine's terminal.
+     *
+     * @param {number} step
+     */
+    const goToStep = (step) =>
         attempt(async () => {
             const begun = await ask('PUT', scope + '/lesson', { name, step });
             if (begun.run) run(session.machines[0].name, begun.run);
         });
     const isNew = session.state === 'ready' && session.machines.length > 0 && session.lesson?.begun.includes(at) === false;
     useEffect(() => {
-        if (isNew) turn(at);
+        if (isNew) goToStep(at);
     }, [isNew, at]);
     /** @param {number} step */
     async function reset(step) {
@@ -107,7 +113,7 @@ export function Lesson({ session, live, run }) {
             /** @type {[string, string][]} */
             const options = [['new', say('lesson.machines.new')], ['these', say('lesson.machines.these')]];
             const formValues = await question({
-                title: say('lesson.machines', { title: localized(lesson.title) }),
+                title: say('lesson.machines', { title: localize(lesson.title) }),
                 text: say('lesson.machines.text'),
                 action: say('lesson.begin'),
                 fields: [{ name: 'machines', label: say('lesson.machines.which'), options }],
@@ -156,14 +162,14 @@ export function Lesson({ session, live, run }) {
                     ]}
                 />
             </div>
-            <${Progress} steps=${course.steps} at=${at} passed=${passed} onTurn=${turn} />
+            <${Progress} steps=${course.steps} at=${at} passed=${passed} onTurn=${goToStep} />
         </header>
         <div class="lesson-page" ref=${top} tabindex="0">
             <h1>${open.length ? say('lesson.unfinished') : step.title}</h1>
             ${session.state === 'making' &&
             html`<p class="mark busy"><span class="spinner" />${say('lesson.making')}${session.step && ': ' + say('session.step.' + session.step.kind, session.step)}</p>`}
             ${open.length
-                ? html`<${Unfinished} steps=${course.steps} open=${open} onTurn=${turn} />`
+                ? html`<${Unfinished} steps=${course.steps} open=${open} onTurn=${goToStep} />`
                 : html`<${Text} text=${step.text} course=${course.name} folder=${step.folder} scope=${scope} machines=${session.machines} run=${run} />`}
             ${step.hint &&
             html`<details key=${at} class="lesson-hint">
@@ -174,11 +180,11 @@ export function Lesson({ session, live, run }) {
         <footer>
             <${Answer} verdict=${verdict} />
             <div class="row">
-                ${at > 0 && html`<${Button} icon="left" label=${say('lesson.back')} onClick=${() => turn(at - 1)} />`}
+                ${at > 0 && html`<${Button} icon="left" label=${say('lesson.back')} onClick=${() => goToStep(at - 1)} />`}
                 <span class="grow" />
                 ${step.verifies &&
                 html`<${Button} icon="check" kind=${isDone ? undefined : 'main'} label=${say('lesson.check')} busy=${isChecking} onClick=${check} />`}
-                ${!isLast && html`<${Button} kind=${isDone ? 'main' : undefined} label=${say(isDone ? 'lesson.next' : 'lesson.skip')} onClick=${() => turn(at + 1)} />`}
+                ${!isLast && html`<${Button} kind=${isDone ? 'main' : undefined} label=${say(isDone ? 'lesson.next' : 'lesson.skip')} onClick=${() => goToStep(at + 1)} />`}
             </div>
         </footer>
     </section>`;

@@ -1,24 +1,25 @@
-// A step's text, with its commands to click.
+// The text of a lesson's step, with clickable commands.
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { html } from '../parts/html.js';
-import { attempt, tell } from '../parts/toasts.js';
+import { attempt, showToast } from '../parts/toasts.js';
 import { question } from '../parts/dialogs.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
-import { machineOf, pieces } from './actions.js';
+import { machineOf, splitAtPlaceholders } from './actions.js';
 import { block } from './block.js';
 import { PORT, read } from './markdown.js';
 
 /** @typedef {(machine: string, text: string, more?: { interrupt?: boolean }) => void} Run */
 
 /**
- * The command with the answers that it needs from other machines in it.
+ * Replaces each `{{NAME = machine: command}}` with that command's output, and throws if a command fails.
  *
- * @param {string} scope @param {string} text
+ * @param {string} scope
+ * @param {string} text
  */
-async function answered(scope, text) {
+async function expandPlaceholders(scope, text) {
     const all = await Promise.all(
-        pieces(text).map(async (piece) => {
+        splitAtPlaceholders(text).map(async (piece) => {
             if (typeof piece === 'string') return piece;
             const ran = await ask('POST', `${scope}/machines/${piece.machine}/exec`, { command: piece.command });
             if (ran.status !== 0) throw new Error(`${piece.machine}: ${(ran.errors + ran.output).trim()}`);
@@ -43,11 +44,13 @@ async function open(scope, place, machines) {
 }
 
 /**
- * Pictures come from the course's own files, links lead out of the page.
+ * Points relative images at the course's assets, and makes links open in a new tab.
  *
- * @param {DocumentFragment} content @param {string} course @param {string} folder
+ * @param {DocumentFragment} content
+ * @param {string} course
+ * @param {string} folder
  */
-function lead(content, course, folder) {
+function rewriteLinks(content, course, folder) {
     for (const picture of content.querySelectorAll('img')) {
         const at = new URL(picture.getAttribute('src') ?? '', `https://course.invalid/${folder ? folder + '/' : ''}`);
         if (at.host === 'course.invalid') picture.src = `/api/lessons/${encodeURIComponent(course)}/assets${at.pathname}`;
@@ -63,8 +66,10 @@ function lead(content, course, folder) {
 }
 
 /**
+ * Renders a step's Markdown, with interactive code blocks and links to the machines' ports.
+ *
  * @param {{ text: string, course: string, folder: string, scope: string, machines: Machine[], run: Run }} props `folder`:
- *     where the text lies among the courses
+ *     the base directory of relative image paths
  */
 export function Text(props) {
     const place = useRef(/** @type {HTMLElement | null} */ (null));
@@ -76,7 +81,7 @@ export function Text(props) {
     async function act({ text, action }) {
         const { scope, machines, run } = newest.current;
         if (action.kind === 'exec') {
-            run(machineOf(action.machine, machines), await answered(scope, text), { interrupt: action.interrupt });
+            run(machineOf(action.machine, machines), await expandPlaceholders(scope, text), { interrupt: action.interrupt });
         } else if (action.kind === 'fault') {
             await ask('POST', `${scope}/machines/${action.machine}/faults`, { kind: action.fault });
         } else if (action.kind === 'mend') {
@@ -86,13 +91,13 @@ export function Text(props) {
 
     /** @param {import('./markdown.js').Block} piece */
     async function copy({ text }) {
-        await navigator.clipboard.writeText(await answered(newest.current.scope, text));
-        tell(say('lesson.copied'), 'good');
+        await navigator.clipboard.writeText(await expandPlaceholders(newest.current.scope, text));
+        showToast(say('lesson.copied'), 'good');
     }
 
     useLayoutEffect(() => {
         const { content, blocks } = read(props.text);
-        lead(content, props.course, props.folder);
+        rewriteLinks(content, props.course, props.folder);
         for (const hole of content.querySelectorAll('[data-block]')) {
             const piece = blocks[Number(hole.getAttribute('data-block'))];
             if (piece) hole.replaceWith(block(piece, props.machines, { act, copy }));

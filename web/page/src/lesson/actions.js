@@ -1,4 +1,4 @@
-// What stands in {{...}} after a piece of code, in Killercoda's words, in Katacoda's older ones, and in ours.
+// Parses the `{{...}}` annotations of a lesson's code, in the syntax of Killercoda, of the older Katacoda, and of Panal.
 
 /**
  * @typedef {{ kind: 'none' | 'copy' }
@@ -8,10 +8,12 @@
  */
 
 /**
- * @param {string | undefined} words what stands between the braces; undefined when there are none
+ * Parses an annotation such as `exec HOST2 interrupt`. Code without an annotation can be copied.
+ *
+ * @param {string | undefined} words the text between the braces; undefined when there are none
  * @returns {Action}
  */
-export function action(words) {
+export function parseAction(words) {
     if (words === undefined) return { kind: 'copy' };
     const [verb = '', ...more] = words.trim().split(/\s+/);
     const name = verb.toLowerCase();
@@ -23,23 +25,29 @@ export function action(words) {
     return { kind: 'exec', machine, interrupt: more.includes('interrupt') };
 }
 
-/** The machine that a text names. @param {string} name @param {Machine[]} machines @returns {string} */
+/**
+ * Resolves `HOST2` to the second machine's name, and an empty name to the first machine's. Other names stay unchanged.
+ *
+ * @param {string} name
+ * @param {Machine[]} machines
+ * @returns {string}
+ */
 export function machineOf(name, machines) {
     const host = name.match(/^HOST0?(\d)$/i);
     if (name && !host) return name;
     return machines[host ? Number(host[1]) - 1 : 0]?.name ?? '';
 }
 
-/** `{{TOKEN = manager1: docker swarm join-token -q worker}}`: what that command says in that machine. */
+/** Matches a placeholder for a command's output on a machine: `{{TOKEN = manager1: docker swarm join-token -q worker}}`. */
 const ANSWER = /\{\{\s*(\w+)\s*=\s*([A-Za-z0-9-]+)\s*:\s*(.+?)\s*\}\}/g;
 
 /**
- * A command in pieces: text as it is, and answers that another command gives.
+ * Splits a command into literal text and placeholders for the output of other commands.
  *
  * @param {string} text
  * @returns {(string | { name: string, machine: string, command: string })[]}
  */
-export function pieces(text) {
+export function splitAtPlaceholders(text) {
     const all = [];
     let at = 0;
     for (const match of text.matchAll(ANSWER)) {

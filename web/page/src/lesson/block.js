@@ -1,11 +1,11 @@
-// A piece of code in a lesson: to read, to copy, or to run by a click.
+// A lesson's code block, which the user can copy or run with a click.
 import { render } from 'preact';
 import { useState } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
 import { say } from '../words.js';
-import { machineOf, pieces } from './actions.js';
+import { machineOf, splitAtPlaceholders } from './actions.js';
 
 /** @typedef {import('./markdown.js').Block} Block */
 /** @typedef {{ act: (block: Block) => Promise<void>, copy: (block: Block) => Promise<void> }} Hands */
@@ -13,7 +13,7 @@ import { machineOf, pieces } from './actions.js';
 /** @param {{ text: string }} given */
 function Code({ text }) {
     return html`<code
-        >${pieces(text).map((piece) =>
+        >${splitAtPlaceholders(text).map((piece) =>
             typeof piece === 'string'
                 ? piece.split(/(\s+)/).map((word, at) => (at % 2 || !word ? word : html`<span class="word">${word}</span>`))
                 : html`<var title=${say('lesson.answer', { command: piece.command, machine: piece.machine })}>${piece.name}</var>`,
@@ -33,7 +33,7 @@ function Piece({ block, machine, hands }) {
         setBusy(false);
         setDone(Boolean(done));
     }
-    // Who selects the text wants to copy it.
+    // A click that selects text must not run the command: the user wants to copy.
     const click = () => getSelection()?.isCollapsed !== false && !isBusy && act();
 
     if (kind === 'fault' || kind === 'mend') {
@@ -64,6 +64,8 @@ function Piece({ block, machine, hands }) {
 }
 
 /**
+ * Creates the DOM element of a code block, whose buttons call the callbacks in `hands`.
+ *
  * @param {Block} block
  * @param {Machine[]} machines
  * @param {Hands} hands

@@ -1,11 +1,11 @@
-// A lesson's Markdown as a piece of the page. Texts come from anywhere: what could act by itself is taken out.
+// Converts a lesson's Markdown to DOM nodes. Lessons are untrusted, so active content is removed.
 import DOMPurify from 'dompurify';
 import MarkdownIt from 'markdown-it';
-import { action } from './actions.js';
+import { parseAction } from './actions.js';
 
 /** @typedef {{ text: string, language: string, inline: boolean, action: import('./actions.js').Action }} Block */
 
-/** Stands for a port of a machine in a link; no host has this name. */
+/** The placeholder origin of links to a machine's port. No real host has this name. */
 export const PORT = 'https://port.invalid/';
 
 const TRAFFIC = /\{\{\s*TRAFFIC_HOST(\d)_(\d+)\s*\}\}/gi;
@@ -15,8 +15,14 @@ const ACTION = /^\s?\{\{([^{}]*)\}\}/;
 
 const markdown = new MarkdownIt({ html: true, linkify: true });
 
-/** @param {any} env @param {Block} block @param {string} tag */
-function placed(env, block, tag) {
+/**
+ * Adds a code block to `env.blocks`, and returns the HTML of a placeholder element.
+ *
+ * @param {any} env
+ * @param {Block} block
+ * @param {string} tag
+ */
+function registerBlock(env, block, tag) {
     env.blocks.push(block);
     return `<${tag} data-block="${env.blocks.length - 1}"></${tag}>`;
 }
@@ -24,12 +30,12 @@ function placed(env, block, tag) {
 markdown.renderer.rules.fence = (tokens, at, _options, env) => {
     const { info, content } = tokens[at];
     const [, language, words] = /** @type {RegExpMatchArray} */ (info.match(/^\s*([^\s{]*)[^{]*(?:\{\{(.*)\}\})?/));
-    return placed(env, { text: content.replace(/\n$/, ''), language, inline: false, action: action(words) }, 'pre');
+    return registerBlock(env, { text: content.replace(/\n$/, ''), language, inline: false, action: parseAction(words) }, 'pre');
 };
 
 markdown.renderer.rules.code_inline = (tokens, at, _options, env) => {
     const { content, meta } = tokens[at];
-    return placed(env, { text: content, language: '', inline: true, action: action(String(meta?.words ?? '')) }, 'code');
+    return registerBlock(env, { text: content, language: '', inline: true, action: parseAction(String(meta?.words ?? '')) }, 'code');
 };
 
 // `code`{{exec}}: the braces belong to the code before them.
@@ -46,7 +52,8 @@ markdown.core.ruler.push('actions', (state) => {
 });
 
 /**
- * Markdown knows no words after the end of a block: they go to its beginning.
+ * Moves each `{{...}}` annotation from a closing code fence to the opening fence, because Markdown allows no text after a closing
+ * fence.
  *
  * @param {string} text
  */
@@ -59,7 +66,7 @@ function withActionsFirst(text) {
         if (!found) return;
         const [, marks, rest] = found;
         if (opened < 0) {
-            // Three marks around a word in one line are no block.
+            // Triple backticks that close on the same line are inline code.
             if (marks[0] === '~' || !rest.includes('`')) [opened, fence] = [at, marks];
             return;
         }
@@ -87,6 +94,8 @@ const ALLOWED = {
 };
 
 /**
+ * Renders Markdown as a sanitized fragment, and returns the code blocks separately.
+ *
  * @param {string} text
  * @returns {{ content: DocumentFragment, blocks: Block[] }} `data-block` in the content is the number of the block that
  *     belongs there

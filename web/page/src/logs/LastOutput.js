@@ -1,4 +1,4 @@
-// The last lines that a task has printed, also one that has ended.
+// The tail of a task's log, also after the task has exited.
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { html } from '../parts/html.js';
@@ -10,7 +10,8 @@ import { readOnce } from './reading.js';
 const LONGEST = 400;
 
 /**
- * The lines of the task before stay until the new ones have come, so that a crash loop does not make the page jump.
+ * Renders a task's last lines. The previous task's lines stay while the new lines load, so that a crash loop does not make the
+ * page jump.
  *
  * @param {{ scope: string, task: string, lines?: number }} given `task`: its id
  */

@@ -1,10 +1,10 @@
-// What a task, a service or a stack prints on all nodes.
+// The log viewer for a task, service or stack, across all nodes.
 import './words.js';
 import { useSignal } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
-import { tell } from '../parts/toasts.js';
+import { showToast } from '../parts/toasts.js';
 import { say } from '../words.js';
 import { download } from './download.js';
 import { plain } from './escapes.js';
@@ -16,7 +16,7 @@ import { Rows } from './Rows.js';
 /** @typedef {import('./lines.js').Line} Line */
 /** @typedef {{ kind: 'service' | 'task' | 'stack', id: string, name: string }} Subject */
 
-/** None of them is red. */
+/** The hues of task names, in degrees. Red is left out. */
 const HUES = [250, 150, 310, 75, 200, 280, 120, 175, 225, 95];
 const DRAW_MS = 150;
 
@@ -26,7 +26,11 @@ function sourcesOf(picture, of) {
     return [...picture.services.values()].filter((service) => service.stack === of.name).map((service) => 'service=' + service.id).sort().join('&');
 }
 
-/** Gives each task a name and a colour, which it keeps when it has left the picture. @param {{ current: Picture }} picture */
+/**
+ * Returns a function that gives each task a name and a colour. Both are cached, so they outlast the task's removal.
+ *
+ * @param {{ current: Picture }} picture
+ */
 function openAuthors(picture) {
     /** @type {Map<string, import('./Rows.js').Author & { isKnown: boolean }>} */
     const authors = new Map();
@@ -42,13 +46,18 @@ function openAuthors(picture) {
     };
 }
 
-/** The newest lines of a range, in the order of their times. @param {import('./reading.js').Wanted} wanted @param {string} subject */
+/**
+ * Follows the requested logs, and returns the newest lines in time order, with the connection's status.
+ *
+ * @param {import('./reading.js').Wanted} wanted
+ * @param {string} subject
+ */
 function useLines(wanted, subject) {
     const read = useSignal({ lines: /** @type {Line[]} */ ([]), hasDropped: false });
     const standing = useSignal(/** @type {import('./reading.js').Standing} */ ({ state: 'loading', why: '', missing: [] }));
     const newest = useRef({ wanted, reconnect() {} }).current;
     newest.wanted = wanted;
-    // A stack gains and loses services.
+    // Reconnect when a stack gains or loses services.
     useEffect(() => newest.reconnect(), [wanted.sources]);
     useEffect(() => {
         const stop = new AbortController();
@@ -79,7 +88,11 @@ function useLines(wanted, subject) {
     return { ...read.value, ...standing.value };
 }
 
-/** It is as high as its parent. @param {{ scope: string, picture: Picture, of: Subject }} given */
+/**
+ * Renders the log viewer with filter, time range and download. The viewer fills its parent's height.
+ *
+ * @param {{ scope: string, picture: Picture, of: Subject }} given
+ */
 export function Logs({ scope, picture, of }) {
     const span = useSignal(/** @type {import('./Range.js').Span} */ ({ choice: 'latest' }));
     const filter = useSignal('');
@@ -93,7 +106,11 @@ export function Logs({ scope, picture, of }) {
     const desired = { scope, sources: sourcesOf(picture, of), since, until };
     const { lines, hasDropped, state, why, missing } = useLines(desired, of.kind + of.id + of.name);
 
-    /** Within a stack, its name says nothing. @param {Line} line */
+    /**
+     * Returns the label of a line's task, without the prefix of the viewed stack, or null when only one task is viewed.
+     *
+     * @param {Line} line
+     */
     function shownAuthor(line) {
         const { name, hue } = authorOf(line.from);
         return of.kind === 'task' ? null : { name: of.kind === 'stack' && name.startsWith(of.name + '_') ? name.slice(of.name.length + 1) : name, hue };
@@ -103,15 +120,15 @@ export function Logs({ scope, picture, of }) {
         () => (words ? lines.filter((line) => `${shownAuthor(line)?.name ?? ''} ${line.isError ? 'stderr ' : ''}${plain(line.text)}`.toLowerCase().includes(words)) : lines),
         [lines, words],
     );
-    /** Engines name a node by its id. @param {string} reason */
-    function explained(reason) {
+    /** Rewrites the engine's "node is not available" errors with node names in place of ids. @param {string} reason */
+    function explainGap(reason) {
         const nodes = [...reason.matchAll(/node (\w+) is not available/g)].map(([, id]) => picture.nodes.get(id)?.name ?? id);
         return nodes.length ? say('logs.nodeAway', { node: nodes.join(', ') }) : reason;
     }
     async function save() {
         isSaving.value = true;
-        const gap = await download(desired, of.name, { whose: (from) => authorOf(from).name, explained }, leaving.signal).finally(() => (isSaving.value = false));
-        if (gap) tell(say('logs.incomplete', { why: gap }), 'bad');
+        const gap = await download(desired, of.name, { whose: (from) => authorOf(from).name, explainGap }, leaving.signal).finally(() => (isSaving.value = false));
+        if (gap) showToast(say('logs.incomplete', { why: gap }), 'bad');
     }
     const mayLack = span.value.choice === 'latest' && lines.length >= FIRST_LINES;
     const first = hasDropped || lines.length === MOST_LINES ? say('logs.newestOnly', { count: MOST_LINES }) : mayLack ? say('logs.tailOnly', { count: FIRST_LINES }) : '';
@@ -125,7 +142,7 @@ export function Logs({ scope, picture, of }) {
             <${Button} icon="download" label=${say('logs.download')} tip=${say('logs.downloadTip')} busy=${isSaving.value} onClick=${save} />
         </div>
         ${state === 'broken' && html`<p class="notice warn" role="status">${say('logs.broken')} ${why}</p>`}
-        ${missing.length > 0 && html`<p class="notice warn" role="status">${say('logs.missing', { why: missing.map(explained).join('; ') })}</p>`}
+        ${missing.length > 0 && html`<p class="notice warn" role="status">${say('logs.missing', { why: missing.map(explainGap).join('; ') })}</p>`}
         <${Rows} key=${[words, since, until].join()} lines=${found} authorOf=${shownAuthor} label=${say('logs.of', { name: of.name })} first=${first} empty=${empty} />
     </div>`;
 }

@@ -1,4 +1,4 @@
-// Chooses the time whose logs are shown.
+// The log viewer's time range picker.
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
 
@@ -6,10 +6,14 @@ import { say } from '../words.js';
 
 const MINUTES = [5, 15, 60, 360, 1440];
 
-/** As a field shows it: in the reader's time zone. @param {number} [time] */
+/** Formats a time for a `datetime-local` input, in the user's time zone. @param {number} [time] */
 const local = (time) => (time ? new Date(time - new Date(time).getTimezoneOffset() * 60_000).toISOString().slice(0, 19) : '');
 
-/** @param {{ span: import('@preact/signals').Signal<Span> }} given */
+/**
+ * Renders the preset ranges and the fields for a custom range, and writes the selection to `span`.
+ *
+ * @param {{ span: import('@preact/signals').Signal<Span> }} given
+ */
 export function Range({ span }) {
     /** @param {{ currentTarget: HTMLSelectElement }} event */
     function choose({ currentTarget: { value: choice } }) {

@@ -1,4 +1,4 @@
-// The lines of a log. They follow its end, and stand still while the reader has scrolled away from it.
+// The scrolling list of log lines.
 import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
@@ -9,7 +9,7 @@ import { outputOf } from './Output.js';
 /** @typedef {import('./lines.js').Line} Line */
 /** @typedef {{ name: string, hue: number }} Author */
 
-/** So much is drawn at first, and again for each request for earlier lines; a line counts as at least 200 characters. */
+/** The characters rendered at first, and added by each request for earlier lines. A line counts as at least 200 characters. */
 const PAGE_CHARACTERS = 80_000;
 const NEAR_END = 24;
 
@@ -30,7 +30,12 @@ function Row({ line, author }) {
     );
 }
 
-/** @param {{ lines: Line[], authorOf: (line: Line) => Author | null, label: string, first: string, empty: string }} given `first`: stands before the first line */
+/**
+ * Renders log lines and follows the end of the log. The list is frozen while the user has scrolled up.
+ *
+ * @param {{ lines: Line[], authorOf: (line: Line) => Author | null, label: string, first: string, empty: string }} given `first`:
+ *   a note shown above the first line
+ */
 export function Rows({ lines, authorOf, label, first, empty }) {
     const place = useRef(/** @type {HTMLElement | null} */ (null));
     const held = useSignal(/** @type {Line[] | null} */ (null));

@@ -1,29 +1,31 @@
-// A whole range of logs as a file.
+// Downloads a time range of logs as a file.
 import { save } from '../parts/save.js';
 import { say } from '../words.js';
 import { plain } from './escapes.js';
 import { byTime, openLines } from './lines.js';
 import { readOnce } from './reading.js';
 
-/** The file is put together in the browser's memory, where each line costs more than its text. */
+/** Limits a download, which is assembled in the browser's memory. Each line adds an overhead of `BYTES_OF_A_LINE`. */
 const MOST_BYTES = 200e6;
 const BYTES_OF_A_LINE = 200;
 
 /**
+ * Fetches the requested logs, sorts the lines by time, and saves the file without escape sequences.
+ *
  * @param {import('./reading.js').Wanted} desired
  * @param {string} name
- * @param {{ whose: (from: import('./lines.js').Origin) => string, explained: (reason: string) => string }} wording
+ * @param {{ whose: (from: import('./lines.js').Origin) => string, explainGap: (reason: string) => string }} wording
  * @param {AbortSignal} signal
  * @returns {Promise<string>} why the file is incomplete, which its name and first line say too; empty if it is complete
  */
-export async function download(desired, name, { whose, explained }, signal) {
+export async function download(desired, name, { whose, explainGap }, signal) {
     const joining = openLines(Infinity);
     /** @type {import('./lines.js').Line[]} */
     const lines = [];
     const gaps = new Set();
     let bytes = 0;
     await readOnce(desired, '', signal, (message) => {
-        if (!message.from) return void (message.alive || gaps.add(explained(message.missing)));
+        if (!message.from) return void (message.alive || gaps.add(explainGap(message.missing)));
         const line = joining.take(message);
         if (line) lines.push(line);
         bytes += message.text.length + BYTES_OF_A_LINE;

@@ -1,18 +1,18 @@
-// A program's output without its escape sequences. Only colours and emphasis have an effect.
+// Parses ANSI escape sequences in logs. Colours and emphasis are applied; all other sequences are dropped.
 
 /** Control sequences, strings for the terminal such as titles and links, and short sequences. */
 const ESCAPE = /\x1b(?:\[([0-?]*)[ -/]*([@-~])?|[\]PX^_][^\x07\x1b]*(?:\x07|\x1b\\)?|[ -/]*[0-~]?)/g;
 
-/** Controls, and what turns the direction of writing. */
+/** Matches control characters and Unicode's bidirectional controls. */
 const UNPRINTABLE = /[\x00-\x08\x0a-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
 
-/** Each span is an element of the page. */
+/** Limits the styled spans of a line, because each span is a DOM element. */
 const MOST_SPANS = 64;
 
 /** @param {string} text */
 const printable = (text) => text.replace(UNPRINTABLE, (control) => (control === '\r' ? ' ' : '\ufffd'));
 
-/** @param {string} text */
+/** Returns the text without escape sequences, and with unprintable characters replaced. @param {string} text */
 export const plain = (text) => printable(text.replace(ESCAPE, ''));
 
 /** The nearest of the eight colours, for which the themes have readable shades. @param {number[]} channels red, green, blue */
@@ -21,8 +21,12 @@ function nearest(channels) {
     return channels.reduce((colour, channel, at) => colour | (channel > middle * 1.1 ? 1 << at : 0), 0) || 7;
 }
 
-/** @param {number[]} codes those after 38 or 48; it takes its own away */
-function extended(codes) {
+/**
+ * Maps a 256-colour or RGB code to one of the eight basic colours.
+ *
+ * @param {number[]} codes the SGR codes after 38 or 48; the consumed codes are removed
+ */
+function parseExtendedColour(codes) {
     if (codes.shift() === 2) return nearest(codes.splice(0, 3));
     const index = codes.shift() ?? 0;
     if (index < 16) return index % 8;
@@ -36,14 +40,19 @@ function restyle(style, codes) {
         else if (code === 1 || code === 2 || code === 22) style.weight = code === 1 ? 'bold' : code === 2 ? 'soft' : '';
         else if (code === 3 || code === 23) style.slant = code === 3 ? 'italic' : '';
         else if (code === 4 || code === 24) style.line = code === 4 ? 'underlined' : '';
-        else if (code === 38) style.ink = 'ink' + extended(codes);
-        else if (code === 48) style.paper = 'paper' + extended(codes);
+        else if (code === 38) style.ink = 'ink' + parseExtendedColour(codes);
+        else if (code === 48) style.paper = 'paper' + parseExtendedColour(codes);
         else if ((code >= 30 && code <= 39) || (code >= 90 && code <= 97)) style.ink = code === 39 ? '' : 'ink' + (code % 10);
         else if ((code >= 40 && code <= 49) || (code >= 100 && code <= 107)) style.paper = code === 49 ? '' : 'paper' + (code % 10);
     }
 }
 
-/** @param {string} text one line @returns {{ text: string, classes: string }[]} */
+/**
+ * Splits a line into spans, with CSS classes for the ANSI styles.
+ *
+ * @param {string} text one line
+ * @returns {{ text: string, classes: string }[]}
+ */
 export function spansOf(text) {
     /** @type {Record<string, string>} */
     const style = {};

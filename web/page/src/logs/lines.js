@@ -1,16 +1,25 @@
-// Makes lines of the pieces that the server sends, also when it sends some of them again.
+// Assembles log lines from the server's chunks, and drops the duplicates after a reconnect.
 
 /** @typedef {{ service: string, task: string, node: string }} Origin */
 /** @typedef {{ from: Origin, time: string, isError: boolean, text: string }} Piece */
-/** @typedef {Piece & { key: number, cut: number }} Line `cut`: so many more characters were printed */
+/** @typedef {Piece & { key: number, cut: number }} Line `cut`: the number of truncated characters */
 
-/** Times have nine decimals, so they sort as texts. @param {Piece} one @param {Piece} other */
+/**
+ * Compares log chunks by time. Timestamps always have nine decimals, so string order is time order.
+ *
+ * @param {Piece} one
+ * @param {Piece} other
+ */
 export const byTime = (one, other) => (one.time < other.time ? -1 : one.time > other.time ? 1 : 0);
 
-/** In the form of a line's time. @param {number} milliseconds */
+/** Formats epoch milliseconds like a log timestamp: RFC 3339 with nine decimals. @param {number} milliseconds */
 export const stamp = (milliseconds) => new Date(milliseconds).toISOString().replace('Z', '000000Z');
 
-/** @param {number} longest a line keeps so many characters */
+/**
+ * Creates an assembler that joins chunks into lines, separately for each task and stream.
+ *
+ * @param {number} longest the number of characters after which a line is truncated
+ */
 export function openLines(longest) {
     /**
      * For each task and stream: the last piece's time, how many pieces had that time, how many of these must still
@@ -21,7 +30,7 @@ export function openLines(longest) {
     const places = new Map();
     let keys = 0;
     return {
-        /** The server starts anew, and repeats pieces. */
+        /** Prepares for a new connection, on which the server repeats chunks. */
         rewind() {
             for (const place of places.values()) place.again = place.count;
         },

@@ -1,19 +1,19 @@
-// Reads logs from the server: once, or on and on.
+// Reads logs from the server, either once or continuously with reconnects.
 import { authorization } from '../server.js';
 import { openLines, stamp } from './lines.js';
 
-/** The page keeps so many lines, of so many characters; a download has all. */
+/** Limit the number and the length of the viewer's lines. Neither limit applies to a download. */
 export const MOST_LINES = 5000;
 const LONGEST = 4000;
 
-/** Of each task, when the reader has chosen no range. */
+/** The number of lines requested for each task when the user has selected no range. */
 export const FIRST_LINES = 300;
 
-/** The server sends a sign of life every five seconds. */
+/** The read timeout. The server sends a heartbeat every five seconds. */
 const SILENCE_MS = 20_000;
 const RETRY_MISSING_MS = 20_000;
 
-/** A node's clock may be behind the server's, and its lines may be late. */
+/** The overlap when reading resumes. A node's clock may be behind the server's, and lines may arrive late. */
 const MARGIN_MS = 600_000;
 
 /** @typedef {import('./lines.js').Line} Line */
@@ -23,7 +23,7 @@ const MARGIN_MS = 600_000;
 const sleep = (milliseconds) => new Promise((wake) => setTimeout(wake, milliseconds));
 
 /**
- * One answer of the server. It throws if that ends before its last message.
+ * Sends one log request, and passes each message to `take`. Throws if the response breaks off before the final message.
  *
  * @param {Wanted} wanted
  * @param {string} more parameters
@@ -52,12 +52,12 @@ export async function readOnce({ scope, sources, since, until }, more, signal, t
                 if (message.broken) throw new Error(message.broken);
                 if (message.end || (!(message.time >= last) && take(message))) return;
             }
-            // A flood leaves the page time for its reader.
+            // Yield during a flood of lines, so that the page stays responsive.
             if (performance.now() - restedAt > 30 && !document.hidden) restedAt = await sleep(10).then(() => performance.now());
         }
         throw new Error('');
     } catch (failure) {
-        // The browser's own words for a lost connection say nothing.
+        // Drop the browser's message for a lost connection, which does not help the user.
         throw failure instanceof Error && failure.name === 'Error' ? failure : new Error('');
     } finally {
         clearTimeout(silence);
@@ -73,11 +73,12 @@ export async function readOnce({ scope, sources, since, until }, more, signal, t
  */
 
 /**
- * Follows logs until their range ends or the signal says so. After a break it asks for as many lines as the page keeps,
- * and skips those that it has.
+ * Follows logs until the range ends or the signal aborts. After a disconnect, requests as many lines as the viewer keeps, and
+ * skips duplicates.
  *
- * @param {() => Wanted} desired asked anew for each connection
- * @param {{ line: (line: Line | null) => void, standing: (standing: Standing) => void }} tell `line`: null if one has grown or came again
+ * @param {() => Wanted} desired called again for each connection
+ * @param {{ line: (line: Line | null) => void, standing: (standing: Standing) => void }} tell `line`: null if a line has grown or
+ *   was a duplicate
  * @param {AbortSignal} signal
  */
 export function follow(desired, tell, signal) {
@@ -85,7 +86,7 @@ export function follow(desired, tell, signal) {
     let connection = new AbortController();
     let isFirst = true;
     let waitMs = 500;
-    /** All that is older has come, from these sources. */
+    /** The time up to which all lines of these sources have arrived. */
     let settled = { sources: '', until: 0 };
     /** @type {string[]} */
     let missing = [];
@@ -108,7 +109,7 @@ export function follow(desired, tell, signal) {
             }
             if (!message.alive) found.add(message.missing);
             else if (++beats > 1) waitMs = 500;
-            // What was missing may be missing again in a moment.
+            // Keep the previous warnings until the second heartbeat: the same gaps may be reported again.
             if (found.size || beats > 1) missing = [...found].slice(0, 5);
             if (beats > 2 && !found.size) settled = { sources: request.sources, until: message.alive - MARGIN_MS };
             tell.standing({ state: isOver ? 'loading' : 'live', why: '', missing });
@@ -136,7 +137,7 @@ export function follow(desired, tell, signal) {
         }
     }
 
-    // All tabs share the browser's six connections to the server, so a hidden one gives its own back.
+    // All tabs share the browser's six connections to the server, so a hidden tab disconnects.
     document.addEventListener('visibilitychange', () => document.hidden && connection.abort(), { signal });
     run();
     return { reconnect: () => connection.abort() };

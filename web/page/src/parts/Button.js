@@ -1,9 +1,10 @@
-// Things to press.
+// The shared button component.
 import { html } from './html.js';
 import { Icon } from './Icon.js';
 
 /**
- * A button with an icon, a text, or both. With `bare` the text is its name and its tip, and only the icon is seen.
+ * Renders a button with an icon, a label, or both. With `bare`, only the icon is visible, and the label becomes the tooltip and
+ * accessible name.
  *
  * @param {{
  *   label: string, icon?: import('./Icon.js').IconName, bare?: boolean, small?: boolean,

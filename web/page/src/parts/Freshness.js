@@ -1,4 +1,4 @@
-// Whether what the page shows is the cluster's present state, and if not, how old it is.
+// Shows whether the displayed cluster state is live, slow or stale.
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { addWords, say } from '../words.js';
@@ -18,7 +18,11 @@ addWords({
 /** @param {number} seconds */
 const span = (seconds) => (seconds < 120 ? `${seconds}\u00a0s` : seconds < 7200 ? `${Math.floor(seconds / 60)}\u00a0min` : `${Math.floor(seconds / 3600)}\u00a0h`);
 
-/** The mark's kind, its text and its reason, for parts that draw their own. @param {import('../live.js').Live} live */
+/**
+ * Returns the CSS class, text and explanation of the freshness badge. The age in the text updates each second.
+ *
+ * @param {import('../live.js').Live} live
+ */
 export function useFreshness(live) {
     const { state, since, isCutOff } = live.freshness.value;
     const ticks = useSignal(0);
@@ -37,7 +41,11 @@ export function useFreshness(live) {
     };
 }
 
-/** @param {{ live: import('../live.js').Live }} given */
+/**
+ * Renders the badge that shows whether the data is live, and otherwise the data's age.
+ *
+ * @param {{ live: import('../live.js').Live }} given
+ */
 export function Freshness({ live }) {
     const { kind, text, why } = useFreshness(live);
     if (!live.picture.value) return null;

@@ -1,7 +1,7 @@
-// Small drawings, by name, in the colour of the text around them.
+// SVG icons, in the colour of the surrounding text.
 import { html } from './html.js';
 
-/** In a square of 16; lines only. */
+/** The icons' SVG paths: strokes only, in a 16 by 16 box. */
 const SHAPES = {
     add: 'M8 3v10M3 8h10',
     close: 'M4 4l8 8M12 4l-8 8',
@@ -58,12 +58,12 @@ const SHAPES = {
 
 /** @typedef {keyof typeof SHAPES} IconName */
 
-/** @param {{ name: IconName }} given */
+/** Renders a decorative icon, hidden from screen readers. @param {{ name: IconName }} given */
 export function Icon({ name }) {
     return html`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d=${SHAPES[name]} /></svg>`;
 }
 
-/** The honeycomb's cell: Panal's sign. */
+/** Renders Panal's logo, a honeycomb cell. */
 export function Cell() {
     return html`<svg class="cell" viewBox="0 0 32 32" width="24" height="24" aria-hidden="true">
         <path d="M16 2.5 27.7 9.25v13.5L16 29.5 4.3 22.75V9.25z" fill="var(--accent)" />

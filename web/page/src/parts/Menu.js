@@ -1,4 +1,4 @@
-// A button that opens a list of things to do.
+// The drop-down menu component.
 import { useId, useRef } from 'preact/hooks';
 import { Button } from './Button.js';
 import { html } from './html.js';
@@ -24,7 +24,9 @@ function place(list, button) {
 }
 
 /**
- * @param {{ items: Item[], label: string, [button: string]: unknown }} given all others are those of `Button`
+ * Renders a button that opens a menu with keyboard navigation.
+ *
+ * @param {{ items: Item[], label: string, [button: string]: unknown }} given other properties are passed to `Button`
  */
 export function Menu({ items, ...button }) {
     const id = useId();

@@ -1,9 +1,11 @@
-// A line between two parts of the page that can be moved.
+// A draggable divider between two panels.
 import { html } from './html.js';
 
 const STEP = 16;
 
 /**
+ * Renders a divider that resizes a panel between `least` and `most` pixels, by pointer or arrow keys.
+ *
  * @param {{
  *   label: string, size: number, least: number, most: number, onSize: (pixels: number) => void,
  *   side: 'start' | 'end', flat?: boolean,
@@ -15,7 +17,7 @@ export function Split({ label, size, least, most, onSize, side, flat }) {
     const set = (desired) => onSize(Math.round(Math.max(least, Math.min(most, desired))));
 
     /** @param {PointerEvent & { currentTarget: HTMLElement }} event */
-    function grasp(event) {
+    function startDrag(event) {
         const line = event.currentTarget;
         const from = flat ? event.clientY : event.clientX;
         const sizeThen = size;
@@ -46,7 +48,7 @@ export function Split({ label, size, least, most, onSize, side, flat }) {
         aria-valuenow=${size}
         aria-valuemin=${least}
         aria-valuemax=${most}
-        onPointerDown=${grasp}
+        onPointerDown=${startDrag}
         onKeyDown=${move}
     />`;
 }

@@ -1,10 +1,11 @@
-// One of several things is shown; arrow keys go from tab to tab.
+// The tab bar component, with keyboard navigation.
 import { useEffect, useRef } from 'preact/hooks';
 import { html } from './html.js';
 import { Icon } from './Icon.js';
 
 /**
- * The row of tabs. What they show has `role="tabpanel"` and the id that `panel` gives for the tab's key.
+ * Renders a row of tabs. The caller renders the content, with `role="tabpanel"` and the id that `panel` returns for the tab's
+ * key.
  *
  * @param {{
  *   label: string, chosen: string, onChoose: (key: string, isEntered: boolean) => void, panel: (key: string) => string,
@@ -29,7 +30,12 @@ export function Tabs({ label, tabs, chosen, onChoose, panel }) {
         const list = event.currentTarget;
         requestAnimationFrame(() => /** @type {HTMLElement | null} */ (list.querySelector('[aria-selected=true]'))?.focus());
     }
-    /** For the mouse; a keyboard has Delete. @param {Event} event @param {typeof tabs[number]} tab */
+    /**
+     * Handles a click on a tab's close icon. Keyboard users press Delete.
+     *
+     * @param {Event} event
+     * @param {typeof tabs[number]} tab
+     */
     function close(event, tab) {
         event.stopPropagation();
         tab.onClose?.();

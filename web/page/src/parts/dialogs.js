@@ -1,4 +1,4 @@
-// Questions that must be answered first. Escape is no.
+// Modal dialogs for confirmations and forms. Escape cancels.
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import { say } from '../words.js';
@@ -16,10 +16,10 @@ import { html } from './html.js';
 const open = signal(null);
 
 /**
- * Asks for a yes, or for some values.
+ * Opens a confirmation dialog with optional input fields, and cancels any previous question.
  *
  * @param {Question} question
- * @returns {Promise<Record<string, string> | null>} the fields' values by name; null when the answer is no
+ * @returns {Promise<Record<string, string> | null>} the fields' values by name; null when the user cancels
  */
 export function question(question) {
     open.value?.answer(null);
@@ -35,7 +35,7 @@ export function question(question) {
 }
 
 /**
- * A dialog of one's own: it is open as long as it is in the page.
+ * Renders a modal dialog with custom content. The dialog is open while the component is mounted.
  *
  * @param {{ title: string, class?: string, onClose: () => void, onSubmit?: (form: FormData) => void, children?: unknown }} given
  */
@@ -80,7 +80,7 @@ function Field({ field, first }) {
     </label>`;
 }
 
-/** Where questions are asked: once, in the page's root. */
+/** Renders the dialog that `question` has opened. Mounted once, at the page's root. */
 export function Questions() {
     const openDialog = open.value;
     if (!openDialog) return null;

@@ -1,6 +1,8 @@
 // `Map.groupBy`, which Node 20 lacks.
 
 /**
+ * Groups items by a key.
+ *
  * @template T, K
  * @param {Iterable<T>} things
  * @param {(thing: T) => K} keyOf

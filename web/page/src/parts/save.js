@@ -1,6 +1,11 @@
-// Hands a file that the page has made to the browser's downloads.
+// Downloads files that the page has generated.
 
-/** @param {Blob} content @param {string} name */
+/**
+ * Starts the browser's download of a blob under a file name.
+ *
+ * @param {Blob} content
+ * @param {string} name
+ */
 export function save(content, name) {
     const link = document.createElement('a');
     link.href = URL.createObjectURL(content.slice(0, content.size, 'application/octet-stream'));

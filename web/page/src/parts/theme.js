@@ -1,11 +1,11 @@
-// Light or dark, as the system says or as the reader chose.
+// Selects the light or dark theme, by the user's choice or the system's setting.
 import { computed, effect, signal } from '@preact/signals';
-import { language, say, speak } from '../words.js';
+import { language, say, setLanguage } from '../words.js';
 import { html } from './html.js';
-import { kept } from './kept.js';
+import { createStoredSignal } from './kept.js';
 import { Menu } from './Menu.js';
 
-const chosen = kept('theme', /** @type {'system' | 'light' | 'dark'} */ ('system'));
+const chosen = createStoredSignal('theme', /** @type {'system' | 'light' | 'dark'} */ ('system'));
 const system = matchMedia('(prefers-color-scheme: dark)');
 const isSystemDark = signal(system.matches);
 system.onchange = () => (isSystemDark.value = system.matches);
@@ -18,7 +18,7 @@ effect(() => {
     else document.documentElement.dataset.theme = chosen.value;
 });
 
-/** The buttons for language and colours, which every page has at its top. */
+/** Renders the language and theme menus of a page's header. */
 export function Preferences() {
     const themes = /** @type {const} */ (['system', 'light', 'dark']);
     return html`<${Menu}
@@ -27,8 +27,8 @@ export function Preferences() {
             label=${language.value.toUpperCase()}
             tip=${say('parts.language')}
             items=${[
-                { label: 'English', checked: language.value === 'en', onSelect: () => speak('en') },
-                { label: 'Español', checked: language.value === 'es', onSelect: () => speak('es') },
+                { label: 'English', checked: language.value === 'en', onSelect: () => setLanguage('en') },
+                { label: 'Español', checked: language.value === 'es', onSelect: () => setLanguage('es') },
             ]}
         />
         <${Menu}

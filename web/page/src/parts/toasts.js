@@ -1,4 +1,4 @@
-// Short messages in the corner: what was done, and what went wrong.
+// Toasts: short notifications of success or failure in the corner of the page.
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import { withoutKeys } from '../server.js';
@@ -17,17 +17,22 @@ function dismiss(toast) {
     toasts.value = toasts.value.filter((other) => other !== toast);
 }
 
-/** Tells the reader something. It goes away by itself. @param {string} text @param {Toast['kind']} [kind] */
-export function tell(text, kind = 'plain') {
+/**
+ * Shows a toast for a few seconds, with keys and tokens redacted.
+ *
+ * @param {string} text
+ * @param {Toast['kind']} [kind]
+ */
+export function showToast(text, kind = 'plain') {
     const toast = { text: withoutKeys(text), kind };
     toasts.value = [...toasts.value.filter((other) => other.text !== toast.text), toast].slice(-5);
-    // It stays under the pointer of somebody who reads or copies it.
+    // A toast stays while hovered, so that the user can read or copy the text.
     const leave = () => (document.querySelector('.toast:hover') ? setTimeout(leave, 1000) : dismiss(toast));
     setTimeout(leave, READ_MS[kind]);
 }
 
 /**
- * Does something and tells when it fails.
+ * Runs an asynchronous action, and shows an error toast instead of throwing.
  *
  * @template T
  * @param {() => Promise<T>} work
@@ -38,17 +43,17 @@ export async function attempt(work) {
         return await work();
     } catch (failure) {
         const { status, message } = /** @type {import('../server.js').Refusal} */ (failure);
-        tell(status === 0 ? say('parts.unreachable') : say('parts.refused', { reason: message }), 'bad');
+        showToast(status === 0 ? say('parts.unreachable') : say('parts.refused', { reason: message }), 'bad');
         return undefined;
     }
 }
 
-/** Where they are shown: once, in the page's root. */
+/** Renders the current toasts. Mounted once, at the page's root. */
 export function Toasts() {
     const place = useRef(/** @type {HTMLElement | null} */ (null));
     const visibleToasts = toasts.value;
     useEffect(() => {
-        // As a popover, opened anew, they stand before an open dialog too.
+        // Reopening the popover puts the toasts above any open dialog.
         if (place.current?.matches(':popover-open')) place.current.hidePopover();
         if (visibleToasts.length) place.current?.showPopover();
     }, [visibleToasts]);

@@ -1,4 +1,4 @@
-// Text that somebody has typed and not saved: the page asks before it loses any.
+// Tracks unsaved edits, and asks for confirmation before discarding any.
 import { useLayoutEffect } from 'preact/hooks';
 import { say } from '../words.js';
 import { question } from './dialogs.js';
@@ -8,13 +8,14 @@ const unsaved = new Set();
 
 addEventListener('beforeunload', (event) => unsaved.size && event.preventDefault());
 
+/** Returns whether any editor or form has unsaved changes. */
 export const hasUnsaved = () => unsaved.size > 0;
 
 /**
- * Guards a text against a reload, a closed window, a link and the browser's Back.
+ * Registers unsaved changes, so that a reload, a closing window, a link or the Back button needs confirmation.
  *
- * @param {string} name what the question calls it; empty while nothing would be lost
- * @param {string} [place] for `mayLeave`
+ * @param {string} name the name shown in the confirmation; empty while nothing would be lost
+ * @param {string} [place] the pane's id, for `mayLeave`
  */
 export function useUnsaved(name, place = '') {
     useLayoutEffect(() => {
@@ -25,8 +26,10 @@ export function useUnsaved(name, place = '') {
 }
 
 /**
- * @param {string} [place] the only one that is left; otherwise the whole page is
- * @returns {Promise<boolean>} whether nothing is unsaved there, or the reader gives it up
+ * Asks the user whether to discard unsaved changes, if there are any.
+ *
+ * @param {string} [place] the pane to check; by default the whole page
+ * @returns {Promise<boolean>} whether nothing is unsaved there, or the user discards the changes
  */
 export async function mayLeave(place) {
     const names = [...unsaved].filter((text) => place === undefined || text.place === place).map((text) => text.name);

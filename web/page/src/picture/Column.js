@@ -1,4 +1,4 @@
-// One machine in the drawing: its name, what it is, and whether something is wrong with it.
+// A node's column in the cluster map.
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
 import { fit } from './fit.js';
@@ -7,7 +7,7 @@ import { troubleOf } from './states.js';
 const CROWN = 'M1.5 10.5h11M1.5 8.5L1 3l3.3 2.3L7 1.5l2.7 3.8L13 3l-.5 5.5z';
 const RING = 'M7 2.5a4.5 4.5 0 110 9 4.5 4.5 0 010-9z';
 
-/** What a machine is doing, in a word or two. @param {ClusterNode} node */
+/** Returns a node's short status: down, unreachable, drained or paused, and otherwise the role. @param {ClusterNode} node */
 export function standingOf(node) {
     if (node.state !== 'ready') return say('picture.node.down');
     if (node.reachability === 'unreachable') return say('picture.node.unreachable');
@@ -17,6 +17,8 @@ export function standingOf(node) {
 }
 
 /**
+ * Draws a node's frame, with name, role, status and number of tasks.
+ *
  * @param {{ column: import('./scene.js').Column, look: import('./scene.js').Look, chosen: boolean }} given
  */
 export function Column({ column, look, chosen }) {

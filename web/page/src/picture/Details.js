@@ -1,12 +1,12 @@
-// What is known of the chosen machine, service or task, and what can be done with it.
+// The map's panel for the selected node, service or task.
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { Menu } from '../parts/Menu.js';
 import { say } from '../words.js';
-import { ofNode, ofService } from './actions.js';
+import { buildNodeMenu, buildServiceMenu } from './actions.js';
 import { standingOf } from './Column.js';
-import { quoted, reasonOf } from './reasons.js';
+import { quote, reasonOf } from './reasons.js';
 import { nameOf } from './scene.js';
 import { conditionOf, senseOf } from './states.js';
 import { clock } from './TimeLine.js';
@@ -15,7 +15,7 @@ import { clock } from './TimeLine.js';
 
 const GIB = 2 ** 30;
 
-/** @param {Record<string, unknown>} facts by the keys of their words; what is empty is left out */
+/** @param {Record<string, unknown>} facts values by translation key; empty values are omitted */
 const Facts = (facts) => html`<dl class="facts">
     ${Object.entries(facts).map(([key, value]) => value && html`<div><dt>${say('picture.' + key)}</dt><dd>${value}</dd></div>`)}
 </dl>`;
@@ -30,7 +30,7 @@ function taskFacts(picture, task) {
         image: html`<code>${task.image}</code>`,
         health: task.health && say('picture.health.' + task.health),
         since: task.since && clock(task.since),
-        message: isLate && task.state !== 'running' && quoted(task.message),
+        message: isLate && task.state !== 'running' && quote(task.message),
     };
 }
 
@@ -56,6 +56,8 @@ const nodeFacts = (node) => ({
 });
 
 /**
+ * Renders the selected object's details and actions. Changes are not offered while the map shows the past.
+ *
  * @param {{
  *   scope: string, view: import('./view.js').View, rights: import('../rights.js').Rights, onOpen: (what: Opened) => void,
  *   link: (section: string, name: string) => string,
@@ -72,7 +74,7 @@ export function Details({ scope, view, rights, link, onOpen }) {
     const name = task ? nameOf(picture, task) : (node ?? service)?.name;
     const isPast = view.time.value !== null;
     const mayChange = rights.deploys(service?.stack) && !isPast;
-    const items = node ? ofNode(scope, node) : service ? ofService(scope, service) : [];
+    const items = node ? buildNodeMenu(scope, node) : service ? buildServiceMenu(scope, service) : [];
     /** @param {Opened['kind']} what @param {string} name */
     const open = (what, name) => onOpen({ kind: what, of: { kind: task ? 'task' : 'service', id, name } });
     return html`<section class="details card" aria-label=${name ?? ''}>

@@ -1,4 +1,4 @@
-// The drawing: machines as columns, their tasks as boxes that move when a task does.
+// The map's main view: nodes as columns, and tasks as boxes that move when a task is rescheduled.
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { html } from '../parts/html.js';
@@ -15,18 +15,30 @@ import { senseOf, SIGNS } from './states.js';
 /** @typedef {import('./scene.js').Box} Box */
 /** @typedef {import('./scene.js').Scene} Scene */
 
-/** The height of what stands above and below the drawing. */
+/** The pixels reserved for the controls above and below the drawing. */
 const AROUND = 112;
 
-/** @param {Picture} picture @param {Box} box */
-function spoken(picture, { task, name }) {
+/**
+ * Returns a task box's label for screen readers.
+ *
+ * @param {Picture} picture
+ * @param {Box} box
+ */
+function describeTask(picture, { task, name }) {
     const node = picture.nodes.get(task.node)?.name;
     const words = [name, say('picture.state.' + senseOf(task)), node && say('picture.on', { node }), task.image, task.health && say('picture.health.' + task.health), reasonOf(task.error)];
     return words.filter(Boolean).join(', ');
 }
 
-/** @param {Picture} picture @param {Box} box @param {string} more classes @param {number} hue */
-function drawn(picture, box, more, hue) {
+/**
+ * Draws a task's box, with a state symbol and, if there is room, the name and image tag.
+ *
+ * @param {Picture} picture
+ * @param {Box} box
+ * @param {string} more classes
+ * @param {number} hue
+ */
+function drawTaskBox(picture, box, more, hue) {
     const { task, width, height, name, short, shared } = box;
     const sense = senseOf(task);
     const isCell = width < 40;
@@ -41,7 +53,7 @@ function drawn(picture, box, more, hue) {
         style=${`--hue: ${hue}; transform: translate(${box.x}px, ${box.y}px)`}
         data-task=${task.id}
     >
-        <rect role="button" tabindex="-1" aria-label=${spoken(picture, box)} width=${width} height=${height} rx=${height < 16 ? 3 : 4} />
+        <rect role="button" tabindex="-1" aria-label=${describeTask(picture, box)} width=${width} height=${height} rx=${height < 16 ? 3 : 4} />
         ${!isQuiet && html`<path class="sign" d=${sign} transform=${`translate(${isCell ? (width - 12) / 2 : 5} ${(height - 12) / 2})`} />`}
         ${!isCell && html`<text aria-hidden="true" x=${left} y=${height / 2 + 4}>${fit(short, room, 'box', { shared, end: task.slot ? '.' + task.slot : '' })}</text>`}
         ${tag && html`<text aria-hidden="true" class="tag" x=${width - 6} y=${height / 2 + 4}>${tag}</text>`}
@@ -49,14 +61,18 @@ function drawn(picture, box, more, hue) {
     </g>`;
 }
 
-/** @param {{ view: import('./view.js').View }} given */
+/**
+ * Draws the nodes and tasks as an SVG that fits the available space, and handles selection.
+ *
+ * @param {{ view: import('./view.js').View }} given
+ */
 export function Machines({ view }) {
     const place = useRef(/** @type {HTMLElement | null} */ (null));
     const width = useSignal(0);
     const height = useSignal(0);
     const memory = useRef({
         keys: /** @type {ReturnType<typeof keysAfter>} */ (new Map()),
-        /** What did not change is given to Preact as it was, which then does not look into it. */
+        /** Caches each box's virtual DOM node, because Preact skips diffing an identical node. */
         drawn: /** @type {Map<string, { sign: string, node: unknown }>} */ (new Map()),
     });
     const drawing = useRef(/** @type {SVGSVGElement | null} */ (null));
@@ -100,11 +116,11 @@ export function Machines({ view }) {
         const { task } = box;
         const sign = [box.x, box.y, box.width, box.height, box.name, box.shared, box.tag, box.isOld, hue, more, node, task.id, task.state, task.wanted, task.image, task.health, task.error, say('picture.language')].join('|');
         const before = was.drawn.get(box.key);
-        const mine = before?.sign === sign ? before : { sign, node: drawn(/** @type {Picture} */ (picture), box, more, hue) };
+        const mine = before?.sign === sign ? before : { sign, node: drawTaskBox(/** @type {Picture} */ (picture), box, more, hue) };
         next.set(box.key, mine);
         return mine.node;
     }
-    // In the order of their keys: a box that stays in its place among its siblings is not taken out of the page.
+    // Sorted by key: a box that keeps its position among its siblings is not detached from the DOM.
     const boxes = [...scene.boxes].sort((a, b) => (a.key < b.key ? -1 : 1)).map(boxOf);
     was.drawn = next;
 

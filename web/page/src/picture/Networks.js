@@ -1,4 +1,4 @@
-// Who talks to whom: services in a row, and below them a line for each network with a knot for each that is on it.
+// The map's network view: services in a row, above a line for each network with a dot for each attached service.
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
 import { hueIn } from './colours.js';
@@ -11,7 +11,12 @@ const LEFT = 132;
 const TOP = 80;
 const LINE = 40;
 
-/** The others on the networks of a service. @param {ClusterService[]} services @param {ClusterService} one */
+/**
+ * Returns the other services that share a network with a service.
+ *
+ * @param {ClusterService[]} services
+ * @param {ClusterService} one
+ */
 export function peersOf(services, one) {
     return services.filter((peer) => peer !== one && peer.networks.some((id) => one.networks.includes(id)));
 }
@@ -25,7 +30,7 @@ function usedNetworks(picture, services) {
 /** @param {ClusterService} service */
 const portsOf = (service) => service.ports.filter((port) => port.published).map((port) => port.published + ' → ' + port.target).join(', ');
 
-/** @param {{ view: import('./view.js').View }} given */
+/** Renders a network diagram for each stack. @param {{ view: import('./view.js').View }} given */
 export function Networks({ view }) {
     const picture = view.found.value;
     if (!picture) return null;
@@ -42,7 +47,11 @@ export function Networks({ view }) {
     </div>`;
 }
 
-/** The services of one stack. @param {{ view: import('./view.js').View, picture: Picture, services: ClusterService[] }} given */
+/**
+ * Draws the services of one stack and their networks.
+ *
+ * @param {{ view: import('./view.js').View, picture: Picture, services: ClusterService[] }} given
+ */
 function Wires({ view, picture, services }) {
     const all = [...picture.services.values()];
     const networks = usedNetworks(picture, services);

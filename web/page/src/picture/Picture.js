@@ -1,4 +1,4 @@
-// The cluster, drawn live: beside a session's terminals, and as all of the dashboard.
+// The live cluster map, shown beside a session's terminals and as a page of the dashboard.
 import './words.js';
 import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
@@ -10,7 +10,7 @@ import { Details } from './Details.js';
 import { LogsDialog } from './LogsDialog.js';
 import { Machines } from './Machines.js';
 import { Networks } from './Networks.js';
-import { quoted, reasonOf } from './reasons.js';
+import { quote, reasonOf } from './reasons.js';
 import { Services } from './Services.js';
 import { TableView } from './TableView.js';
 import { TaskShell } from './TaskShell.js';
@@ -18,10 +18,14 @@ import { TimeLine } from './TimeLine.js';
 import { Troubles } from './Troubles.js';
 import { drawing, openView } from './view.js';
 
-/** More services than these can be searched. */
+/** The number of services above which the map shows a search field. */
 const FEW_SERVICES = 12;
 
-/** So many managers may fail before nothing can be changed any more. @param {Picture} picture */
+/**
+ * Counts all managers, the reachable managers (`there`), and how many more may fail without a loss of quorum (`spare`).
+ *
+ * @param {Picture} picture
+ */
 export function quorumOf(picture) {
     const managers = [...picture.nodes.values()].filter((node) => node.role === 'manager');
     const there = managers.filter((node) => node.state === 'ready' && node.reachability !== 'unreachable').length;
@@ -35,7 +39,12 @@ function whyEmpty(picture, session) {
     return hasNoSwarm || !picture.message ? say('picture.none') : say('picture.noManager', { reason: reasonOf(picture.message) });
 }
 
-/** @param {{ picture: Picture, isSure: boolean }} given `isSure`: old data must not promise a majority */
+/**
+ * Renders the badge with the number of reachable managers.
+ *
+ * @param {{ picture: Picture, isSure: boolean }} given `isSure`: whether the data is live, because stale data must not promise a
+ *   quorum
+ */
 function Quorum({ picture, isSure }) {
     const { managers, there, spare } = quorumOf(picture);
     if (!managers) return null;
@@ -44,18 +53,22 @@ function Quorum({ picture, isSure }) {
     return html`<span class=${'mark ' + kind} title=${text}>${say('picture.managers', { there, managers })}<span class="unseen">. ${text}</span></span>`;
 }
 
-/** @param {{ scope: string, live: import('../live.js').Live, rights: import('../rights.js').Rights, link: (section: string, name: string) => string, decisions?: import('./decisions.js').Decision[] }} given */
+/**
+ * Renders the map: toolbar, list of services, selected view, details and timeline.
+ *
+ * @param {{ scope: string, live: import('../live.js').Live, rights: import('../rights.js').Rights, link: (section: string, name: string) => string, decisions?: import('./decisions.js').Decision[] }} given
+ */
 export function Picture({ scope, live, rights, link, decisions = [] }) {
     const view = useMemo(() => openView(live), [live]);
     const opened = useSignal(/** @type {import('./Details.js').Opened | null} */ (null));
     const picture = view.picture.value;
     if (!picture) return html`<div class="picture picture-empty soft"><span class="spinner" /> ${say('parts.loading')}</div>`;
-    // In the past the time line stays, also at a time without a swarm: it is the way back.
+    // While the past is shown, the timeline stays even without a swarm, so that the user can return to the present.
     if (!picture.nodes.size && view.time.value === null) return html`<div class="picture picture-empty soft"><p>${whyEmpty(picture, live.session.value)}</p></div>`;
 
     const drawings = /** @type {const} */ ([['machines', 'grid'], ['networks', 'share'], ['table', 'list']]);
     const { kind, of } = opened.value ?? {};
-    // The past does not age.
+    // A historical state is not marked as stale.
     const freshness = view.time.value !== null && picture.reachable ? 'live' : live.freshness.value.state;
     const close = () => (opened.value = null);
     return html`<div class=${'picture ' + (picture.reachable ? '' : 'lost')} data-freshness=${freshness}>
@@ -70,7 +83,7 @@ export function Picture({ scope, live, rights, link, decisions = [] }) {
                 onInput=${(/** @type {any} */ event) => (view.search.value = event.currentTarget.value)} />`}
             ${rights.change && html`<a class="button small" href=${link('stacks', '+')}><${Icon} name="upload" />${say('picture.deploy')}</a>`}
         </div>
-        ${!picture.reachable && html`<p class="picture-lost mark bad" role="alert">${say('picture.lost')} ${picture.message && quoted(picture.message)}</p>`}
+        ${!picture.reachable && html`<p class="picture-lost mark bad" role="alert">${say('picture.lost')} ${picture.message && quote(picture.message)}</p>`}
         <div class="picture-body">
             <${Services} view=${view} />
             <div class="picture-drawing">

@@ -1,4 +1,4 @@
-// The services, by stack: their colours, how many tasks run, and which versions.
+// The map's legend: services by stack, with colours, running tasks and image versions.
 import { groupBy } from '../parts/groupBy.js';
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
@@ -7,17 +7,22 @@ import { ownStart, sharedStarts, shortName } from './names.js';
 import { stacksOf, tagOf } from './scene.js';
 import { conditionOf } from './states.js';
 
-/** More than these get a list of their own, also where there is little room. */
+/** The number of services above which the legend becomes a separate list, even where space is short. */
 const FEW = 5;
 
-/** Versions that run, the newest first. @param {ClusterService} service @param {ClusterTask[]} tasks */
+/**
+ * Counts a service's tasks by image, the desired image first.
+ *
+ * @param {ClusterService} service
+ * @param {ClusterTask[]} tasks
+ */
 function versions(service, tasks) {
     const counts = new Map([[service.image, 0]]);
     for (const { image } of tasks) counts.set(image, (counts.get(image) ?? 0) + 1);
     return [...counts];
 }
 
-/** @param {{ view: import('./view.js').View }} given */
+/** Renders a button for each service, which selects the service in the map. @param {{ view: import('./view.js').View }} given */
 export function Services({ view }) {
     const picture = view.found.value;
     const all = view.picture.value;

@@ -1,4 +1,4 @@
-// The same as the drawing, to be read line by line.
+// The map's table view, a text alternative to the drawing.
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
 import { standingOf } from './Column.js';
@@ -18,7 +18,11 @@ function Table({ caption, heads, children }) {
     </table>`;
 }
 
-/** @param {{ view: import('./view.js').View }} given */
+/**
+ * Renders tables of nodes, services and tasks. Selecting a service filters the tasks.
+ *
+ * @param {{ view: import('./view.js').View }} given
+ */
 export function TableView({ view }) {
     const picture = view.found.value;
     if (!picture) return null;

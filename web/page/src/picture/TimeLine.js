@@ -1,4 +1,4 @@
-// The last minutes: a line to go back on, with a mark for each event.
+// The map's timeline, which rewinds and replays the last minutes.
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { Button } from '../parts/Button.js';
@@ -12,20 +12,29 @@ const SPEED = 8;
 const FRAME_MS = 100;
 const SHORTEST_MS = 60_000;
 
-/** @param {number | string} time */
+/** Formats a time of day with seconds, on a 24-hour clock. @param {number | string} time */
 export const clock = (time) => new Date(time).toLocaleTimeString(language.value, { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' });
 
-/** The event that was last before a time, for who looks back. @param {ClusterEvent[]} events @param {number} time */
+/**
+ * Returns the latest event at or before a time.
+ *
+ * @param {ClusterEvent[]} events
+ * @param {number} time
+ */
 const eventAt = (events, time) => events.findLast((event) => Date.parse(event.at) <= time);
 
-/** @param {{ decisions: import('./decisions.js').Decision[], live: import('../live.js').Live, view: import('./view.js').View }} given */
+/**
+ * Renders the time slider with a mark for each event and decision, and the buttons to replay and to return to the present.
+ *
+ * @param {{ decisions: import('./decisions.js').Decision[], live: import('../live.js').Live, view: import('./view.js').View }} given
+ */
 export function TimeLine({ decisions, live, view }) {
     const now = useSignal(Date.now());
     const isPlaying = useSignal(false);
     const fresh = useFreshness(live);
     const pictures = live.history.value;
 
-    // The server's clock may differ from this one: its newest word moves the line too.
+    // The server's clock may be ahead of the browser's, so the server's latest timestamp also extends the timeline.
     const newest = Math.max(Date.parse(pictures.at(-1)?.at ?? '') || 0, Date.parse(live.events.value.at(-1)?.at ?? '') || 0, now.value);
     const oldest = Math.min(Date.parse(pictures[0]?.at ?? '') || newest, newest - SHORTEST_MS);
     const time = view.time.value;

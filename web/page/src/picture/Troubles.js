@@ -1,4 +1,4 @@
-// What is wrong, above the drawing: services that keep failing, and tasks that have no node.
+// The warnings above the map: services that keep failing, and tasks that have no node.
 import { groupBy } from '../parts/groupBy.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
@@ -7,14 +7,18 @@ import { reasonOf } from './reasons.js';
 import { servicesInOrder } from './scene.js';
 import { conditionOf } from './states.js';
 
-/** Tasks of one service that wait for one reason. @param {Picture} picture */
+/** Counts unscheduled tasks, grouped by service and reason. @param {Picture} picture */
 export function waitingOf(picture) {
-    // One that has just been made waits for the next turn of the leader, and says nothing yet.
+    // A new task has no error until the leader's next scheduling pass, and is ignored.
     const waiting = [...picture.tasks.values()].filter((task) => !task.node && task.error);
     return [...groupBy(waiting, (task) => task.service + ' ' + task.error).values()].map((tasks) => ({ service: tasks[0].service, reason: tasks[0].error, count: tasks.length }));
 }
 
-/** @param {{ view: import('./view.js').View }} given */
+/**
+ * Renders a line for each failing service and each group of unscheduled tasks.
+ *
+ * @param {{ view: import('./view.js').View }} given
+ */
 export function Troubles({ view }) {
     const picture = view.found.value;
     if (!picture) return null;

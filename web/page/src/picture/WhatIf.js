@@ -1,4 +1,4 @@
-// What the death or the drain of a node would do, as `panal node what-if` says it.
+// Forecasts the effects of losing or draining a node, like `panal node what-if`.
 import { useAnswer } from '../dashboard/answers.js';
 import { Answered, Section } from '../dashboard/Page.js';
 import { html } from '../parts/html.js';
@@ -8,7 +8,7 @@ import { say } from '../words.js';
 /** @typedef {{ Severity: 'critical' | 'warning' | 'note', Object: { Name: string }, Effect: string, Cure: string }} Consequence */
 /** @typedef {{ Survives?: boolean, Partial?: boolean, Consequences?: Consequence[] }} Forecast empty from Docker */
 
-/** Each answer costs a manager a run of its scheduler, so the page does not ask at each change. */
+/** The polling interval. Each request runs a manager's scheduler, so the page does not refetch at each change. */
 const EVERY_MS = 10000;
 const SHOWN = 20;
 const MARKS = { critical: 'bad', warning: 'warn', note: 'good' };
@@ -26,7 +26,11 @@ const listOf = ({ Consequences: all = [] }) =>
         ${all.length > SHOWN && html`<li class="soft">${say('picture.whatIf.more', { count: all.length - SHOWN })}</li>`}
     </ul>`;
 
-/** A section of a node's page. @param {{ scope: string, node: ClusterNode }} given */
+/**
+ * Renders the section of a node's page that forecasts the loss of the node. Renders nothing for Docker.
+ *
+ * @param {{ scope: string, node: ClusterNode }} given
+ */
 export function IfItDies({ scope, node }) {
     const response = useAnswer(`${scope}/nodes/${node.id}/what-if`, [node.availability, node.role], EVERY_MS);
     if (response.value ? !response.value.Consequences : !response.failure) return null;
@@ -35,7 +39,7 @@ export function IfItDies({ scope, node }) {
     return html`<${Section} title=${say('picture.whatIf.title')}><${Answered} answer=${response}>${renderForecast}<//><//>`;
 }
 
-/** For the question before a drain. @param {{ scope: string, id: string }} given */
+/** Renders the forecast effects of a drain, for the confirmation dialog. @param {{ scope: string, id: string }} given */
 export function IfDrained({ scope, id }) {
     return html`<${Answered} answer=${useAnswer(`${scope}/nodes/${id}/what-if?drain=1`)}>${listOf}<//>`;
 }

@@ -1,4 +1,4 @@
-// What can be done with a machine or a service: questions first, then the deed.
+// The action menus of nodes and services, with their prompts and confirmations.
 import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
@@ -9,24 +9,37 @@ import { IfDrained } from './WhatIf.js';
 /** @typedef {import('../parts/Menu.js').Item} Item */
 
 /**
- * Asks for one value, and does something with it.
+ * Prompts for one value, and runs an action with the value unless the user cancels.
  *
  * @param {string} title
  * @param {{ label: string, value: string, [attribute: string]: unknown }} field
  * @param {(value: string) => Promise<unknown>} deed
  */
-async function withValue(title, field, deed) {
+async function promptAndRun(title, field, deed) {
     const formValues = await question({ title, action: say('picture.change'), fields: [{ name: 'value', required: true, ...field }] });
     if (formValues) await attempt(() => deed(formValues.value));
 }
 
-/** @param {string} key of the action's word; the question's keys end with `Ask` and `What` @param {string} name @param {() => Promise<unknown>} deed @param {unknown} [details] */
-async function afterYes(key, name, deed, details) {
+/**
+ * Runs an action after the user has confirmed.
+ *
+ * @param {string} key the action's translation key; the question's keys end with `Ask` and `What`
+ * @param {string} name
+ * @param {() => Promise<unknown>} deed
+ * @param {unknown} [details]
+ */
+async function confirmAndRun(key, name, deed, details) {
     if (await question({ title: say(key + 'Ask', { name }), text: say(key + 'What', { name }), details, action: say(key), danger: true })) await attempt(deed);
 }
 
-/** @param {string} scope @param {ClusterService} service @returns {Item[]} */
-export function ofService(scope, service) {
+/**
+ * Returns a service's menu items: scale, change the image, restart, roll back and remove.
+ *
+ * @param {string} scope
+ * @param {ClusterService} service
+ * @returns {Item[]}
+ */
+export function buildServiceMenu(scope, service) {
     const { id, name, canRollBack } = service;
     return [
         {
@@ -34,41 +47,47 @@ export function ofService(scope, service) {
             icon: 'grid',
             disabled: service.mode !== 'replicated' || Boolean(service.scalesByLoad),
             onSelect: () =>
-                withValue(say('picture.scaleWhat', { name }), { label: say('picture.replicas'), value: String(service.wanted), type: 'number', min: 0, max: 10000 }, (count) =>
+                promptAndRun(say('picture.scaleWhat', { name }), { label: say('picture.replicas'), value: String(service.wanted), type: 'number', min: 0, max: 10000 }, (count) =>
                     engine.scale(scope, id, Number(count)),
                 ),
         },
         {
             label: say('picture.changeImage'),
             icon: 'up',
-            onSelect: () => withValue(say('picture.changeImageWhat', { name }), { label: say('picture.image'), value: service.image }, (image) => engine.changeImage(scope, id, image.trim())),
+            onSelect: () => promptAndRun(say('picture.changeImageWhat', { name }), { label: say('picture.image'), value: service.image }, (image) => engine.changeImage(scope, id, image.trim())),
         },
-        { label: say('picture.restart'), icon: 'again', onSelect: () => afterYes('picture.restart', name, () => engine.restart(scope, id)) },
+        { label: say('picture.restart'), icon: 'again', onSelect: () => confirmAndRun('picture.restart', name, () => engine.restart(scope, id)) },
         {
             label: say('picture.rollBack'),
             icon: 'back',
             disabled: !canRollBack,
             hint: canRollBack ? undefined : say('picture.rollBackWhen'),
-            onSelect: () => afterYes('picture.rollBack', name, () => engine.rollBack(scope, id)),
+            onSelect: () => confirmAndRun('picture.rollBack', name, () => engine.rollBack(scope, id)),
         },
         'line',
         {
             label: say('picture.remove'),
             icon: 'bin',
             danger: true,
-            onSelect: () => afterYes('picture.removeService', name, () => engine.removeService(scope, id)),
+            onSelect: () => confirmAndRun('picture.removeService', name, () => engine.removeService(scope, id)),
         },
     ];
 }
 
-/** `a=1, b=2` @param {string} text */
+/** Parses labels in the form `a=1, b=2`. @param {string} text */
 export function labelsOf(text) {
     const pairs = text.split(',').map((pair) => pair.trim()).filter(Boolean);
     return Object.fromEntries(pairs.map((pair) => [pair.split('=', 1)[0].trim(), pair.slice(pair.indexOf('=') + 1 || pair.length).trim()]));
 }
 
-/** @param {string} scope @param {ClusterNode} node @returns {Item[]} */
-export function ofNode(scope, node) {
+/**
+ * Returns a node's menu items: availability, role, labels and removal.
+ *
+ * @param {string} scope
+ * @param {ClusterNode} node
+ * @returns {Item[]}
+ */
+export function buildNodeMenu(scope, node) {
     const { id, name } = node;
     /** @param {'active' | 'pause' | 'drain'} to @param {import('../parts/Icon.js').IconName} icon @returns {Item} */
     const availability = (to, icon) => ({
@@ -77,7 +96,7 @@ export function ofNode(scope, node) {
         disabled: node.availability === to,
         onSelect() {
             const deed = () => engine.setAvailability(scope, id, to);
-            return to === 'drain' ? afterYes('picture.drain', name, deed, html`<${IfDrained} scope=${scope} id=${id} />`) : attempt(deed);
+            return to === 'drain' ? confirmAndRun('picture.drain', name, deed, html`<${IfDrained} scope=${scope} id=${id} />`) : attempt(deed);
         },
     });
     const isManager = node.role === 'manager';
@@ -90,13 +109,13 @@ export function ofNode(scope, node) {
         {
             label: say(isManager ? 'picture.demote' : 'picture.promote'),
             icon: 'crown',
-            onSelect: () => (isManager ? afterYes('picture.demote', name, () => engine.setRole(scope, id, 'worker')) : attempt(() => engine.setRole(scope, id, 'manager'))),
+            onSelect: () => (isManager ? confirmAndRun('picture.demote', name, () => engine.setRole(scope, id, 'worker')) : attempt(() => engine.setRole(scope, id, 'manager'))),
         },
         {
             label: say('picture.labels'),
             icon: 'text',
             onSelect: () =>
-                withValue(say('picture.labelsOf', { name }), { label: say('picture.labels'), value: labels, required: false, hint: say('picture.labelsHint') }, (text) =>
+                promptAndRun(say('picture.labelsOf', { name }), { label: say('picture.labels'), value: labels, required: false, hint: say('picture.labelsHint') }, (text) =>
                     engine.setLabels(scope, id, labelsOf(text)),
                 ),
         },
@@ -107,7 +126,7 @@ export function ofNode(scope, node) {
             danger: true,
             disabled: node.state === 'ready',
             hint: node.state === 'ready' ? say('picture.removeNodeWhen') : undefined,
-            onSelect: () => afterYes('picture.removeNode', name, () => engine.removeNode(scope, id)),
+            onSelect: () => confirmAndRun('picture.removeNode', name, () => engine.removeNode(scope, id)),
         },
     ];
 }

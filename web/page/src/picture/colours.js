@@ -1,12 +1,12 @@
-// Each service has a colour of its own, as long as the page is open.
+// Assigns colours to services. An assignment lasts as long as the page is open.
 
-/** Hues in degrees, far from each other in the order in which they are given. Red and orange are left to trouble. */
+/** Hues in degrees, ordered so that consecutive hues differ clearly. Red and orange are reserved for problems. */
 const HUES = [250, 150, 300, 200, 110, 275, 175, 225];
 
 /** @type {Map<string, number>} */
 const assignedColours = new Map();
 
-/** @param {string} service its id */
+/** Returns a service's hue, and assigns the next hue on first use. @param {string} service its id */
 export function hueOf(service) {
     const known = assignedColours.get(service);
     if (known !== undefined) return known;
@@ -15,5 +15,10 @@ export function hueOf(service) {
     return hue;
 }
 
-/** Where there are more services than colours, those of a stack share one. @param {Picture} picture @param {string} service its id */
+/**
+ * Returns a service's hue in the map. With more services than hues, the services of a stack share a hue.
+ *
+ * @param {Picture} picture
+ * @param {string} service its id
+ */
 export const hueIn = (picture, service) => hueOf((picture.services.size > HUES.length && picture.services.get(service)?.stack) || service);

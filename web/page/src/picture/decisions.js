@@ -1,6 +1,6 @@
 // Reads the leader's decisions, which the managers keep, and puts them into words.
 import { useAnswer } from '../dashboard/answers.js';
-import { localized } from '../words.js';
+import { localize } from '../words.js';
 import { reasonOf } from './reasons.js';
 
 const POLL_INTERVAL_MS = 5000;
@@ -43,13 +43,13 @@ const SPANISH_ACTIONS = {
  */
 export const useDecisions = (scope, picture) => useAnswer(picture?.reachable && picture.nodes.size ? scope + '/decisions' : null, [], POLL_INTERVAL_MS);
 
-/** @param {Decision} decision */
-export const formatAction = ({ Action, Count }) => localized({ en: Action, es: SPANISH_ACTIONS[Action] }) + (Count > 1 ? ' ×' + Count : '');
+/** Formats a decision's action in the user's language, with the number of repetitions. @param {Decision} decision */
+export const formatAction = ({ Action, Count }) => localize({ en: Action, es: SPANISH_ACTIONS[Action] }) + (Count > 1 ? ' ×' + Count : '');
 
 /** Formats the reason, the task's error and the details. @param {Decision} decision */
 export function formatCause(decision) {
     const details = Object.entries(decision.Details).map(([key, detail]) => key + '=' + detail);
-    const reason = localized({ en: decision.Reason, es: reasonOf(decision.Reason) });
+    const reason = localize({ en: decision.Reason, es: reasonOf(decision.Reason) });
     return [reason, reasonOf(decision.Error), details.join(' ')].filter(Boolean).join(' · ');
 }
 

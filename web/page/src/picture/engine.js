@@ -1,17 +1,17 @@
-// What the page asks the cluster to do, by its Engine API.
+// Changes services and nodes through the Docker Engine API.
 import { ask, Refusal } from '../server.js';
 
-/** Somebody else changed the same thing in between: it is read anew. */
+/** Limits the attempts of an update that conflicts with concurrent updates. */
 const TRIES = 3;
 
 /** @param {Refusal | unknown} failure */
-const isOvertaken = (failure) => failure instanceof Refusal && /out of sequence/.test(failure.message);
+const isVersionConflict = (failure) => failure instanceof Refusal && /out of sequence/.test(failure.message);
 
-/** @param {string} scope */
+/** Returns the path prefix of the Engine API of a session or cluster. @param {string} scope */
 export const engineOf = (scope) => scope + '/engine';
 
 /**
- * Reads a service or a node, changes what is wanted of it, and sends that back.
+ * Reads a service or node, modifies the spec, and posts the update. Retries on a version conflict.
  *
  * @param {string} scope
  * @param {string} path such as `/services/web`
@@ -25,41 +25,92 @@ async function change(scope, path, change, more = '') {
         try {
             return await ask('POST', `${engineOf(scope)}${path}/update?version=${before.Version.Index}${more}`, before.Spec);
         } catch (failure) {
-            if (!left || !isOvertaken(failure)) throw failure;
+            if (!left || !isVersionConflict(failure)) throw failure;
         }
     }
 }
 
-/** @param {string} scope @param {string} id @param {(spec: any) => void} how */
+/**
+ * Updates a service with a callback that modifies the current spec in place.
+ *
+ * @param {string} scope
+ * @param {string} id
+ * @param {(spec: any) => void} how
+ */
 export const changeService = (scope, id, how) => change(scope, '/services/' + id, how);
 
-/** @param {string} scope @param {string} id @param {number} replicas */
+/**
+ * Sets a service's number of replicas. Fails unless the service is replicated.
+ *
+ * @param {string} scope
+ * @param {string} id
+ * @param {number} replicas
+ */
 export const scale = (scope, id, replicas) =>
     change(scope, '/services/' + id, (spec) => {
         if (!spec.Mode.Replicated) throw new Refusal(400, 'only a replicated service is scaled');
         spec.Mode.Replicated.Replicas = replicas;
     });
 
-/** @param {string} scope @param {string} id @param {string} image */
+/**
+ * Updates a service to another image.
+ *
+ * @param {string} scope
+ * @param {string} id
+ * @param {string} image
+ */
 export const changeImage = (scope, id, image) => change(scope, '/services/' + id, (spec) => (spec.TaskTemplate.ContainerSpec.Image = image));
 
 /** Replaces all tasks, as `docker service update --force` does. @param {string} scope @param {string} id */
 export const restart = (scope, id) => change(scope, '/services/' + id, (spec) => (spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1));
 
-/** @param {string} scope @param {string} id */
+/**
+ * Rolls a service back to the previous spec.
+ *
+ * @param {string} scope
+ * @param {string} id
+ */
 export const rollBack = (scope, id) => change(scope, '/services/' + id, () => {}, '&rollback=previous');
 
-/** @param {string} scope @param {string} id */
+/**
+ * Removes a service, like `docker service rm`.
+ *
+ * @param {string} scope
+ * @param {string} id
+ */
 export const removeService = (scope, id) => ask('DELETE', `${engineOf(scope)}/services/${id}`);
 
-/** @param {string} scope @param {string} id @param {'active' | 'pause' | 'drain'} availability */
+/**
+ * Activates, pauses or drains a node.
+ *
+ * @param {string} scope
+ * @param {string} id
+ * @param {'active' | 'pause' | 'drain'} availability
+ */
 export const setAvailability = (scope, id, availability) => change(scope, '/nodes/' + id, (spec) => (spec.Availability = availability));
 
-/** @param {string} scope @param {string} id @param {'manager' | 'worker'} role */
+/**
+ * Promotes or demotes a node.
+ *
+ * @param {string} scope
+ * @param {string} id
+ * @param {'manager' | 'worker'} role
+ */
 export const setRole = (scope, id, role) => change(scope, '/nodes/' + id, (spec) => (spec.Role = role));
 
-/** @param {string} scope @param {string} id @param {Record<string, string>} labels */
+/**
+ * Replaces all labels of a node.
+ *
+ * @param {string} scope
+ * @param {string} id
+ * @param {Record<string, string>} labels
+ */
 export const setLabels = (scope, id, labels) => change(scope, '/nodes/' + id, (spec) => (spec.Labels = labels));
 
-/** @param {string} scope @param {string} id */
+/**
+ * Removes a node from the swarm, without force.
+ *
+ * @param {string} scope
+ * @param {string} id
+ */
 export const removeNode = (scope, id) => ask('DELETE', `${engineOf(scope)}/nodes/${id}`);

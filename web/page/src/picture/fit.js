@@ -1,4 +1,4 @@
-// Shortens texts to a width: SVG has no way of its own.
+// Truncates text to a width in pixels, which SVG cannot do by itself.
 import { cut } from './names.js';
 
 const canvas = document.createElement('canvas').getContext('2d');
@@ -11,6 +11,8 @@ let family = '';
 const known = new Map();
 
 /**
+ * Returns the text, shortened with an ellipsis if wider than `width`. Results are cached.
+ *
  * @param {string} text
  * @param {number} width in pixels
  * @param {keyof typeof FONTS} font
@@ -26,10 +28,15 @@ export function fit(text, width, font, more) {
     return truncated;
 }
 
-/** @param {string} text @param {keyof typeof FONTS} font */
+/**
+ * Measures a text's width in pixels.
+ *
+ * @param {string} text
+ * @param {keyof typeof FONTS} font
+ */
 export function widthOf(text, font) {
     if (!canvas) return 0;
-    // Asking for the page's font makes the browser lay out the page: once is enough.
+    // Reading the computed font forces a layout, so the font is cached.
     family ||= getComputedStyle(document.body).fontFamily;
     canvas.font = `${FONTS[font]} ${family}`;
     return canvas.measureText(text).width;

@@ -1,4 +1,4 @@
-// Motion that shows where a task went: its box flies from the machine it left to the one where it runs now.
+// Animates a rescheduled task's box from the previous node to the new node.
 
 /** @typedef {import('./scene.js').Scene} Scene */
 
@@ -11,6 +11,8 @@ const wantsRest = matchMedia('(prefers-reduced-motion: reduce)');
 const at = ({ x, y }) => `translate(${x}px, ${y}px)`;
 
 /**
+ * Animates the boxes whose node differs between two layouts, unless the user prefers reduced motion.
+ *
  * @param {SVGSVGElement} drawing that shows `after`
  * @param {Scene} before
  * @param {Scene} after
@@ -22,13 +24,13 @@ export function showMoves(drawing, before, after) {
         const old = places.get(box.key);
         return old && old.task.node !== box.task.node;
     });
-    // A whole cluster that changes at once is no motion that anybody could follow.
+    // Nobody can follow so many simultaneous animations.
     if (moved.length > MOST) return;
     for (const box of moved) {
         const old = places.get(box.key);
         const element = drawing.querySelector(`[data-task="${CSS.escape(box.task.id)}"]`);
-        // The width, which stays, keeps the box in the drawing's own layer: in layers of their own, those that move would
-        // put all that overlaps them into layers too.
+        // Animating the constant stroke width keeps the box in the SVG's compositing layer. In a separate layer, a moving box
+        // would force all overlapping elements into layers too.
         if (old) element?.animate({ transform: [at(old), at(box)], strokeWidth: ['1px', '1px'] }, FLIGHT);
     }
 }

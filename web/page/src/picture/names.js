@@ -1,6 +1,6 @@
-// Names that are too long are cut where they are equal, and keep what tells them apart.
+// Abbreviates long names, keeping the part that distinguishes each name from the others.
 
-/** A service's name without its stack's, to stand under the stack's name. @param {ClusterService} service */
+/** Returns a service's name without the stack's prefix. @param {ClusterService} service */
 export const shortName = ({ name, stack }) => (stack && name.startsWith(stack + '_') ? name.slice(stack.length + 1) : name);
 
 /** @param {string} a @param {string} b */
@@ -10,13 +10,18 @@ function equalStart(a, b) {
     return at;
 }
 
-/** For each name, how many of its first letters it shares with another one. @param {Iterable<string>} names */
+/** Returns, for each name, the length of the longest prefix shared with another name. @param {Iterable<string>} names */
 export function sharedStarts(names) {
     const sorted = [...new Set(names)].sort();
     return new Map(sorted.map((name, at) => [name, Math.max(equalStart(name, sorted[at - 1] ?? ''), equalStart(name, sorted[at + 1] ?? ''))]));
 }
 
-/** Where the word begins in which a name first differs from all others. @param {string} name @param {number} shared */
+/**
+ * Returns the index of the start of the word in which a name first differs from all other names.
+ *
+ * @param {string} name
+ * @param {number} shared
+ */
 export const ownStart = (name, shared) => name.slice(0, Math.min(shared, name.length - 1)).search(/[^-_. ]*$/);
 
 /** The greatest number up to `most` that fits, or 0. @param {number} most @param {(count: number) => boolean} fits */
@@ -31,6 +36,9 @@ function greatest(most, fits) {
 }
 
 /**
+ * Shortens a name with an ellipsis until `fits` accepts the result. Cuts the shared prefix if cutting the end would make names
+ * look alike.
+ *
  * @param {string} name
  * @param {(text: string) => boolean} fits
  * @param {{ shared?: number, end?: string }} [more] `shared` is from `sharedStarts`; `end`, such as a task's slot, is

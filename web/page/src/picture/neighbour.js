@@ -1,9 +1,11 @@
-// Arrow keys in the drawing: they go to what stands nearest in that direction.
+// Arrow key navigation in the map.
 
 /** @type {Record<string, [x: number, y: number]>} */
 const DIRECTIONS = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1] };
 
 /**
+ * Returns the nearest button of the SVG in an arrow key's direction, or null if there is none.
+ *
  * @param {Element} from
  * @param {string} key
  * @returns {SVGElement | null}
@@ -13,7 +15,7 @@ export function neighbour(from, key) {
     const svg = from.closest('svg');
     if (!direction || !svg) return null;
     const [right, down] = direction;
-    // A machine is taken by its name, which stands at its top.
+    // Measure near the top left corner, where a node's column has its name.
     const place = (/** @type {Element} */ element) => {
         const box = element.getBoundingClientRect();
         return { x: box.x + Math.min(box.width, 40) / 2, y: box.y + 8 };

@@ -1,10 +1,11 @@
-// Why a task waits or failed: the cluster says it in English, and the page in the reader's language.
-import { language, localized } from '../words.js';
+// Translates the cluster's English messages, such as why a task waits or failed, into the user's language.
+import { language, localize } from '../words.js';
 
 /**
- * What the scheduler, the updater and the agents say. `{}` stands for a name or a number, and `$1` for the first of
- * them. `{*}` stands for further reasons, and `{"}` for the words of somebody else. The English text is given only where
- * it differs.
+ * The message patterns of the scheduler, the updater and the agents, with translations.
+ *
+ * `{}` matches a name or number, `{*}` nested reasons, and `{"}` foreign text to quote. `$1` inserts the first match. The English
+ * text is given only where it differs from the pattern.
  *
  * @type {[said: string, es: string, en?: string][]}
  */
@@ -108,7 +109,11 @@ const KNOWN = REASONS.map(([source, es, en]) => {
     return { pattern: new RegExp(`^${pattern.join('')}$`, 's'), holes: parts.filter((_, at) => at % 2), es, en: en ?? same.join('') };
 });
 
-/** Registries and health checks answer in JSON, which may be cut off. This keeps its values. @param {string} text */
+/**
+ * Replaces JSON inside a message with the JSON's values. Registries and health checks respond in JSON, which may be truncated.
+ *
+ * @param {string} text
+ */
 const withoutJson = (text) =>
     text.replace(/\[?\{\s*"[^"]*"\s*:(?:.*[}\]]|.*)/s, (json) => {
         const pairs = [...json.matchAll(/(?:"([^"]*)"\s*:\s*\{\s*)?"([^"]*)"\s*:\s*(?:"((?:[^"\\]|\\.)*)"?|([\w.-]+))/g)].map(([, parent, key, words, plain]) => [key, (words ?? plain).replace(/\\"/g, '"'), parent]);
@@ -116,12 +121,12 @@ const withoutJson = (text) =>
         return messages.length ? messages.map(([, value]) => value).join(': ') : pairs.map(([key, value, parent]) => [parent, key, value].filter(Boolean).join(' ')).join(', ');
     });
 
-/** Words that are not the page's own, and may be in another language. @param {string} text */
-export const quoted = (text) => (language.value === 'es' ? `«${text}»` : `“${text}”`);
+/** Puts untranslated text into the quotation marks of the user's language. @param {string} text */
+export const quote = (text) => (language.value === 'es' ? `«${text}»` : `“${text}”`);
 
 /**
- * A task's error, an update's message or a line of `service why`, to stand after a colon or alone. What is not known
- * here comes as a quotation.
+ * Translates a task's error, an update's message or a line of `service why`, for use alone or after a colon. An unknown message
+ * is quoted.
  *
  * @param {string} text
  * @returns {string} empty for an empty text
@@ -134,14 +139,18 @@ export function reasonOf(text) {
         return known[language.value].replace(/\$(\d)/g, (_, number) => {
             const hole = known.holes[number - 1];
             const value = found[number];
-            return hole === '{}' ? value : hole === '{"}' ? quoted(withoutJson(value)) : value.split('; ').map(reasonOf).join('; ');
+            return hole === '{}' ? value : hole === '{"}' ? quote(withoutJson(value)) : value.split('; ').map(reasonOf).join('; ');
         });
     }
-    return quoted(withoutJson(text));
+    return quote(withoutJson(text));
 }
 
-/** An event's text; that of a failed task or of lost managers ends with a reason. @param {ClusterEvent} event */
+/**
+ * Returns an event's text in the user's language, including the reason that ends the event of a failed task or of lost managers.
+ *
+ * @param {ClusterEvent} event
+ */
 export function eventText(event) {
-    const text = localized(event.text);
+    const text = localize(event.text);
     return event.kind === 'task' || event.kind === 'leader' ? text.replace(/: (.+)/s, (_, reason) => ': ' + reasonOf(reason)) : text;
 }

@@ -1,4 +1,4 @@
-// Where everything stands in the drawing: a column for each machine, a box for each task.
+// Computes the map's layout: a column for each node, a box for each task.
 import { groupBy } from '../parts/groupBy.js';
 import { sharedStarts, shortName } from './names.js';
 
@@ -20,7 +20,7 @@ import { sharedStarts, shortName } from './names.js';
 const GAP = 8;
 const EDGE = 6;
 const WIDEST = 360;
-/** Names are worth scrolling through a drawing of this height. */
+/** The height in pixels up to which scrolling is preferred to a denser layout, which would drop the names. */
 const SCROLLED = 560;
 const CAPTION = { height: 16, width: 64 };
 
@@ -38,29 +38,34 @@ const byName = new Intl.Collator(undefined, { numeric: true });
 /** @param {string} a @param {string} b */
 const byStack = (a, b) => (a === b ? 0 : Number(!a) - Number(!b) || byName.compare(a, b));
 
-/** Managers first. @param {Picture} picture */
+/** Returns the nodes sorted by name, managers first. @param {Picture} picture */
 export function nodesInOrder(picture) {
     const rank = (/** @type {ClusterNode} */ node) => (node.role === 'manager' ? 0 : 1);
     return [...picture.nodes.values()].sort((a, b) => rank(a) - rank(b) || byName.compare(a.name, b.name) || (a.id < b.id ? -1 : 1));
 }
 
-/** @param {Picture} picture */
+/** Returns the services sorted by name. @param {Picture} picture */
 export function servicesInOrder(picture) {
     return [...picture.services.values()].sort((a, b) => byName.compare(a.name, b.name));
 }
 
-/** Services by their stack; those without one come last. @param {Picture} picture */
+/** Groups services by stack. Services without a stack come last. @param {Picture} picture */
 export function stacksOf(picture) {
     return [...groupBy(servicesInOrder(picture), (service) => service.stack)].sort(([a], [b]) => byStack(a, b));
 }
 
-/** As docker names a task, such as `web.3`; of a global service, by its machine. @param {Picture} picture @param {ClusterTask} task */
+/**
+ * Returns a task's name, such as `web.3`. A task without a slot, as in a global service, gets the service's name.
+ *
+ * @param {Picture} picture
+ * @param {ClusterTask} task
+ */
 export function nameOf(picture, task) {
     const service = picture.services.get(task.service)?.name ?? task.service;
     return task.slot ? `${service}.${task.slot}` : service;
 }
 
-/** The image's version, or what says most of it. @param {string} image */
+/** Returns an image's tag, by default `latest`. @param {string} image */
 export function tagOf(image) {
     const name = image.slice(image.lastIndexOf('/') + 1);
     const colon = name.indexOf(':');
@@ -68,7 +73,8 @@ export function tagOf(image) {
 }
 
 /**
- * Keys for boxes: a task that follows another in its slot takes over its box, which then moves to where it runs now.
+ * Assigns a rendering key to each task. A replacement task inherits the key of the slot's previous task, so that the box moves to
+ * the new node.
  *
  * @param {Map<string, { key: string, slot: string }>} before by the tasks' ids
  * @param {Iterable<ClusterTask>} tasks
@@ -113,15 +119,23 @@ function boxesByNode(picture, keys) {
     return groupBy(boxes, ({ task }) => (picture.nodes.has(task.node) ? task.node : ''));
 }
 
-/** @param {Look} look @param {number} width @param {number} count */
+/**
+ * Returns the number of node columns in a row, and the width of a column.
+ *
+ * @param {Look} look
+ * @param {number} width
+ * @param {number} count
+ */
 function grid(look, width, count) {
     const most = Math.max(1, Math.floor((width + GAP) / (look.column + GAP)));
-    // Rows of one length: none is left with a single machine.
+    // Balance the rows, so that the last row is not left with a single node.
     const across = Math.max(1, Math.ceil(count / Math.ceil(count / most)));
     return { across, column: Math.min(look.named ? WIDEST : width, Math.floor((width - GAP * (across - 1)) / across)) };
 }
 
 /**
+ * Lays out the map with the largest boxes that fit the height, or else with the smallest boxes.
+ *
  * @param {Picture} picture
  * @param {Map<string, { key: string }>} keys from `keysAfter`
  * @param {number} width
@@ -133,7 +147,7 @@ export function sceneOf(picture, keys, width, room) {
     const boxes = boxesByNode(picture, keys);
     const stacks = sharedStarts([...picture.services.values()].map((service) => service.stack));
     for (let at = 0; ; at++) {
-        const scene = placed(nodes, { boxes, stacks }, LOOKS[at], width);
+        const scene = layOutScene(nodes, { boxes, stacks }, LOOKS[at], width);
         if (scene.height <= (at ? Math.max(room, SCROLLED) : room) || at === LOOKS.length - 1) return scene;
     }
 }
@@ -166,13 +180,15 @@ function fill(scene, boxes, stacks, { x, y, width, column }) {
 }
 
 /**
+ * Positions the nodes, their tasks and the lane of unscheduled tasks, for one size of box.
+ *
  * @param {ClusterNode[]} nodes
  * @param {{ boxes: Map<string, Unplaced[]>, stacks: Map<string, number> }} content
  * @param {Look} look
  * @param {number} width
  * @returns {Scene}
  */
-function placed(nodes, { boxes, stacks }, look, width) {
+function layOutScene(nodes, { boxes, stacks }, look, width) {
     const { across, column } = grid(look, width, nodes.length);
     const inner = column - 2 * EDGE;
     const shared = sharedStarts(nodes.map((node) => node.name));

@@ -1,4 +1,4 @@
-// What a task's state means to a reader, and the sign for it.
+// Maps the states of tasks, nodes and services to display categories, symbols and texts.
 import { addWords, say } from '../words.js';
 
 /** @typedef {'running' | 'coming' | 'waiting' | 'bad' | 'done' | 'leaving'} Sense */
@@ -16,14 +16,23 @@ const SENSES = {
     remove: 'leaving',
 };
 
-/** @param {ClusterTask} task @returns {Sense} */
+/**
+ * Returns a task's display category, from the actual and the desired state.
+ *
+ * @param {ClusterTask} task
+ * @returns {Sense}
+ */
 export function senseOf(task) {
     const sense = SENSES[task.state] ?? 'coming';
     const isToEnd = ['shutdown', 'remove', 'orphaned'].includes(task.wanted);
     return isToEnd && sense !== 'bad' && sense !== 'done' ? 'leaving' : task.stranded ? 'waiting' : sense;
 }
 
-/** In a square of 12; each differs in its form, not only in its colour. @type {Record<Sense, string>} */
+/**
+ * The SVG path of each category, in a 12 by 12 box. The symbols differ in shape, not only in colour.
+ *
+ * @type {Record<Sense, string>}
+ */
 export const SIGNS = {
     running: 'M6 2.5a3.5 3.5 0 110 7 3.5 3.5 0 010-7z',
     coming: 'M6 2.5a3.5 3.5 0 110 7zM6 2.5a3.5 3.5 0 100 7',
@@ -33,7 +42,12 @@ export const SIGNS = {
     leaving: 'M2.5 6h7',
 };
 
-/** What a node's state calls for. @param {ClusterNode} node @returns {'' | 'bad' | 'warn'} */
+/**
+ * Returns a node's severity: `bad` if down or unreachable, `warn` if paused or drained, otherwise empty.
+ *
+ * @param {ClusterNode} node
+ * @returns {'' | 'bad' | 'warn'}
+ */
 export function troubleOf(node) {
     if (node.state !== 'ready' || node.reachability === 'unreachable') return 'bad';
     return node.availability === 'active' ? '' : 'warn';
@@ -58,7 +72,12 @@ const CONDITIONS = {
 for (const [key, [, en, es]] of Object.entries(CONDITIONS)) addWords({ ['condition.' + key]: [en, es] });
 addWords({ 'condition.down': ['down', 'caído'], 'condition.rejected': ['cannot start', 'no arranca'] });
 
-/** How a service is, as the server has decided. @param {ClusterService} service @returns {[kind: string, text: string]} */
+/**
+ * Returns the CSS class and text for the condition that the server reports for a service.
+ *
+ * @param {ClusterService} service
+ * @returns {[kind: string, text: string]}
+ */
 export function conditionOf({ condition, update, running, mode, failures }) {
     if (condition === 'crashing' && failures?.task && failures.exit === null) return ['bad', say('condition.rejected')];
     if (condition === 'degraded' && !running && !mode.endsWith('job')) return ['bad', say('condition.down')];

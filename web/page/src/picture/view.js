@@ -1,15 +1,20 @@
-// What the reader looks at: a time, a way of drawing, and the thing that is chosen.
+// The map's view state: the displayed time, the kind of view, the search and the selection.
 import { computed, signal } from '@preact/signals';
 import { pictureAfter } from '../live.js';
-import { kept } from '../parts/kept.js';
+import { createStoredSignal } from '../parts/kept.js';
 
 /** @typedef {ReturnType<typeof openView>} View */
 /** @typedef {{ kind: 'node' | 'service' | 'task', id: string }} Chosen */
 
-/** How the cluster is shown; the browser remembers it. */
-export const drawing = kept('picture.drawing', /** @type {'machines' | 'networks' | 'table'} */ ('machines'));
+/** The selected view of the map, saved in local storage. */
+export const drawing = createStoredSignal('picture.drawing', /** @type {'machines' | 'networks' | 'table'} */ ('machines'));
 
-/** How many steps of a history are not younger, and at least one. @param {Changes[]} pictures @param {number} time */
+/**
+ * Counts the history entries at or before a time. Returns at least 1.
+ *
+ * @param {Changes[]} pictures
+ * @param {number} time
+ */
 function stepsUntil(pictures, time) {
     let least = 0;
     let most = pictures.length - 1;
@@ -21,15 +26,19 @@ function stepsUntil(pictures, time) {
     return least + 1;
 }
 
-/** @param {import('../live.js').Live} live */
+/**
+ * Creates the map's view state, and derives the snapshot to display from the live data.
+ *
+ * @param {import('../live.js').Live} live
+ */
 export function openView(live) {
-    /** A time in the past, in milliseconds; null follows what happens. */
+    /** The displayed time in epoch milliseconds, or null to follow the live state. */
     const time = signal(/** @type {number | null} */ (null));
     const chosen = signal(/** @type {Chosen | null} */ (null));
     const steps = computed(() => (time.value === null || !live.history.value.length ? 0 : stepsUntil(live.history.value, time.value)));
     const picture = computed(() => (steps.value ? pictureAfter(live.history.value, steps.value) : live.picture.value));
     const search = signal('');
-    /** The picture with only the services whose names contain what is searched for. */
+    /** The snapshot, reduced to the services whose names match the search, and their tasks. */
     const found = computed(() => {
         const all = picture.value;
         const words = search.value.trim().toLowerCase();
@@ -37,7 +46,7 @@ export function openView(live) {
         const services = new Map([...all.services].filter(([, service]) => service.name.toLowerCase().includes(words)));
         return { ...all, services, tasks: new Map([...all.tasks].filter(([, task]) => services.has(task.service))) };
     });
-    /** The service that is chosen, by itself or by one of its tasks. */
+    /** The id of the selected service, or of the selected task's service. */
     const service = computed(() => {
         const what = chosen.value;
         return what?.kind === 'service' ? what.id : what?.kind === 'task' ? (picture.value?.tasks.get(what.id)?.service ?? '') : '';
@@ -49,7 +58,12 @@ export function openView(live) {
         search,
         found,
         service,
-        /** Chooses, or lets go what is chosen. @param {Chosen['kind']} kind @param {string} id */
+        /**
+         * Selects an object, or deselects the object if already selected.
+         *
+         * @param {Chosen['kind']} kind
+         * @param {string} id
+         */
         choose(kind, id) {
             const before = chosen.value;
             chosen.value = before?.kind === kind && before.id === id ? null : { kind, id };

@@ -1,4 +1,4 @@
-// The host names that the swarm answers by HTTPS, with their certificates.
+// The page of routes: the host names that the swarm serves over HTTPS, with their certificates.
 import './words.js';
 import { useAnswer } from '../dashboard/answers.js';
 import { Answered, Missing, Page } from '../dashboard/Page.js';
@@ -13,7 +13,13 @@ import { say } from '../words.js';
 /** @typedef {{ name: string, service: string, port: number, ready: number, issuer: string, end: string, trouble: string, asleep: boolean, requests: number, failed: number }} Route */
 /** @typedef {{ routes: Route[], nodes: { name: string, trouble: string }[] }} All */
 
-/** No event reports a certificate. @param {Cluster} cluster @param {number} everyMs @returns {import('../dashboard/answers.js').Answer<All>} */
+/**
+ * Polls the routes, because no event reports a change of a certificate.
+ *
+ * @param {Cluster} cluster
+ * @param {number} everyMs
+ * @returns {import('../dashboard/answers.js').Answer<All>}
+ */
 const useRoutes = ({ scope, picture }, everyMs) => useAnswer(picture.nodes.size ? scope + '/routes' : null, [picture.services.size], everyMs);
 
 /** @param {Route} route */
@@ -22,7 +28,12 @@ const nameOf = (route) => (route.name ? 'https://' + route.name : say('routes.re
 /** @param {Cluster} cluster @param {All['nodes']} nodes */
 const nodeTroubles = (cluster, nodes) => nodes.map((node) => ({ key: `proxy/${node.name}`, kind: 'bad', name: node.name, link: cluster.link('routes'), text: reasonOf(node.trouble) }));
 
-/** A service's routes with their states; false if it has none. @param {Cluster} cluster @param {string} service its name */
+/**
+ * Polls and renders a service's routes with their states. Returns false if the service has no route.
+ *
+ * @param {Cluster} cluster
+ * @param {string} service its name
+ */
 export function useRoutesOf(cluster, service) {
     const ofService = useRoutes(cluster, 15_000).value?.routes.filter((route) => route.service === service) ?? [];
     return ofService.length > 0 && ofService.map((route) => html`<div key=${route.name}>${nameOf(route)} ${stateOf(route)}</div>`);
@@ -36,7 +47,7 @@ function stateOf(route) {
     return html`<span class=${'mark ' + (route.ready ? 'good' : 'bad')}>${say(route.ready ? 'routes.well' : 'routes.noTask')}</span>`;
 }
 
-/** @param {{ cluster: Cluster }} given */
+/** Renders the table of routes, below a card for each node whose proxy has a problem. @param {{ cluster: Cluster }} given */
 export function Routes({ cluster }) {
     const response = useRoutes(cluster, 5000);
     const title = say('dashboard.section.routes');

@@ -1,4 +1,4 @@
-// What the clients of a service's routes have got in the last hour. A route without requests has no curves.
+// Charts of the last hour's traffic on a service's routes. A route without requests has no charts.
 import './words.js';
 import '../usage/words.js';
 import { useAnswer } from '../dashboard/answers.js';
@@ -29,7 +29,11 @@ function chartOf({ title, unit, least, limit, of }, steps) {
     return html`<${Chart} title=${title()} values=${values} limit=${limit} limitText="" least=${least} format=${format} noteOf=${noteOf} />`;
 }
 
-/** @param {{ cluster: import('../dashboard/Dashboard.js').Cluster, service: ClusterService }} given */
+/**
+ * Renders the request rate, failure rate and mean latency of each route of a service.
+ *
+ * @param {{ cluster: import('../dashboard/Dashboard.js').Cluster, service: ClusterService }} given
+ */
 export function Traffic({ cluster, service }) {
     /** @type {{ Name: string, Steps?: Counts[] }[]} */
     const routes = useAnswer(`${cluster.scope}/traffic/${service.name}`, [], 5_000).value?.Routes ?? [];

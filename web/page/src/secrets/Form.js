@@ -1,4 +1,4 @@
-// Takes the content of a new secret or config, or of a new version.
+// The form that creates a secret or config, or a new version of either.
 import { useSignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import { size } from '../dashboard/formats.js';
@@ -6,17 +6,17 @@ import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { useUnsaved } from '../parts/unsaved.js';
 import { engineOf } from '../picture/engine.js';
-import { go } from '../route.js';
+import { navigate } from '../route.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
-import { decoded, encoded, LIMITS, textOf } from './content.js';
-import { handOut } from './store.js';
+import { decodeBase64, encodeBase64, LIMITS, textOf } from './content.js';
+import { rollOutVersion } from './store.js';
 import { nextVersion, plainName, stackOf, usersOf, versionsOf } from './versions.js';
 
 /** @typedef {{ cluster: import('../dashboard/Dashboard.js').Cluster, kind: import('./versions.js').Kind }} Given */
 /** @typedef {{ stored: import('./versions.js').Stored, store: import('./store.js').Store }} Former */
 
-/** What a rotation does, now and at the next deployment. @param {Given & Former} given */
+/** Explains the effects of a rotation, now and at the next deployment. @param {Given & Former} given */
 function Consequences({ kind, stored, store: { all, services } }) {
     const users = usersOf(kind, versionsOf(stored, all), services, all);
     const names = (/** @type {typeof users} */ some) => some.map((user) => user.name).sort().join(', ');
@@ -33,29 +33,33 @@ function Consequences({ kind, stored, store: { all, services } }) {
         ${warnings.filter(Boolean).map((text) => html`<p class="notice warn">${text}</p>`)}`;
 }
 
-/** @param {Given & { former?: Former }} given `former`: what is rotated */
+/**
+ * Renders the form for a name and content. A rotation also updates the services that use a previous version.
+ *
+ * @param {Given & { former?: Former }} given `former`: the version to rotate
+ */
 export function Form({ cluster, kind, former }) {
-    const first = textOf(decoded(former?.stored.Spec.Data)) ?? '';
+    const first = textOf(decodeBase64(former?.stored.Spec.Data)) ?? '';
     const name = useSignal(cluster.rights.prefix);
     const text = useSignal(first);
     const file = useSignal(/** @type {File | null} */ (null));
     const isBusy = useSignal(false);
     const failure = useSignal('');
     const made = useSignal('');
-    // The new version is in the list before the rotation ends, and must not count as the former one.
+    // The new version is listed before the rotation ends, and must not count as the previous version.
     const displayedVersion = useRef(former);
     if (!isBusy.value) displayedVersion.current = former;
     useUnsaved(!isBusy.value && text.value !== first ? former?.stored.Spec.Name || name.value || say(kind + '.new') : '');
-    useEffect(() => void (made.value && go(cluster.link(kind, made.value))), [made.value]);
+    useEffect(() => void (made.value && navigate(cluster.link(kind, made.value))), [made.value]);
 
     async function create() {
-        // A text area forgets the form of line ends.
+        // A textarea normalizes line endings, so restore CRLF if the original had CRLF.
         const content = file.value ?? new Blob([first.includes('\r\n') ? text.value.replace(/\r?\n/g, '\r\n') : text.value]);
         if (!content.size || content.size >= LIMITS[kind]) throw new Error(say('secrets.wrongSize', { size: size(content.size), limit: size(LIMITS[kind]) }));
         const stack = cluster.rights.stackOf(name.value);
         const spec = former ? nextVersion(former.stored, former.store.all) : { Name: name.value, ...(stack && { Labels: { 'com.docker.stack.namespace': stack } }) };
-        const { ID } = await ask('POST', `${engineOf(cluster.scope)}/${kind}/create`, { ...spec, Data: encoded(new Uint8Array(await content.arrayBuffer())) });
-        if (former) await handOut(cluster.scope, kind, { ID, CreatedAt: '', Spec: spec }, former.store);
+        const { ID } = await ask('POST', `${engineOf(cluster.scope)}/${kind}/create`, { ...spec, Data: encodeBase64(new Uint8Array(await content.arrayBuffer())) });
+        if (former) await rollOutVersion(cluster.scope, kind, { ID, CreatedAt: '', Spec: spec }, former.store);
         made.value = spec.Name;
     }
     /** @param {Event} event */

@@ -1,4 +1,4 @@
-// All secrets, or all configs.
+// The list of secrets or configs.
 import { Ago, size } from '../dashboard/formats.js';
 import { Answered, Page } from '../dashboard/Page.js';
 import { byName, Table } from '../dashboard/Table.js';
@@ -11,7 +11,11 @@ import { plainName, stackOf, usesIn } from './versions.js';
 /** @typedef {{ cluster: import('../dashboard/Dashboard.js').Cluster, kind: import('./versions.js').Kind }} Given */
 /** @typedef {import('./versions.js').Stored} Stored */
 
-/** @param {Given & { store: import('./store.js').Store, shown: Stored[], searchable?: boolean }} given */
+/**
+ * Renders a table of secrets or configs with the services that use each, and marks superseded versions.
+ *
+ * @param {Given & { store: import('./store.js').Store, shown: Stored[], searchable?: boolean }} given
+ */
 export function StoredTable({ cluster, kind, store: { all, services }, shown: visibleFiles, searchable }) {
     /** @type {Map<string, Set<string>>} */
     const users = new Map();
@@ -44,7 +48,7 @@ export function StoredTable({ cluster, kind, store: { all, services }, shown: vi
     return html`<${Table} label=${say('dashboard.section.' + kind)} rows=${searchable ? rows.sort(byName) : rows} columns=${columns} keyOf=${(/** @type {{ name: string }} */ row) => row.name} empty=${say(kind + '.none')} searchable=${searchable} />`;
 }
 
-/** @param {Given} given */
+/** Renders the page that lists all secrets or all configs. @param {Given} given */
 export function List({ cluster, kind }) {
     const response = useStore(cluster, kind);
     return html`<${Page} title=${say('dashboard.section.' + kind)} actions=${html`<a class="button main" href=${cluster.link(kind, '+')}><${Icon} name="add" />${say(kind + '.new')}</a>`}>

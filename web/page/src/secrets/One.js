@@ -1,4 +1,4 @@
-// One secret or config: who uses it, its versions, and a config's content.
+// The page of a secret or config: the services that use it, the versions, and a config's content.
 import { useMemo } from 'preact/hooks';
 import { Ago, size } from '../dashboard/formats.js';
 import { Answered, Facts, Missing, Page, Section } from '../dashboard/Page.js';
@@ -9,10 +9,10 @@ import { Icon } from '../parts/Icon.js';
 import { save } from '../parts/save.js';
 import { attempt } from '../parts/toasts.js';
 import { engineOf } from '../picture/engine.js';
-import { go } from '../route.js';
+import { navigate } from '../route.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
-import { decoded, textOf } from './content.js';
+import { decodeBase64, textOf } from './content.js';
 import { Form } from './Form.js';
 import { StoredTable } from './List.js';
 import { useStore } from './store.js';
@@ -26,7 +26,7 @@ import { isManaged, stackOf, usersOf, usesIn, versionsOf } from './versions.js';
 /** @param {{ config: Stored }} given */
 function Content({ config }) {
     const [bytes, text] = useMemo(() => {
-        const all = decoded(config.Spec.Data);
+        const all = decodeBase64(config.Spec.Data);
         return [all, textOf(all)];
     }, [config.ID]);
     const download = html`<${Button} icon="download" label=${say('secrets.download')} onClick=${() => save(new Blob([bytes]), config.Spec.Name)} />`;
@@ -43,13 +43,17 @@ function StoredActions({ cluster, kind, stored, store: { all, services } }) {
         const formerly = services.filter((service) => usesIn(kind, service.PreviousSpec?.TaskTemplate, all).some((use) => use.name === name));
         const text = `${say('secrets.removeWhat')} ${formerly.length ? say('secrets.noRollback', { names: formerly.map((service) => service.Spec.Name).join(', ') }) : ''}`;
         if (!(await question({ title: say('secrets.removeTitle', { name }), text, action: say('secrets.remove'), danger: true }))) return;
-        await attempt(() => ask('DELETE', `${engineOf(cluster.scope)}/${kind}/${stored.ID}`).then(() => go(cluster.link(kind))));
+        await attempt(() => ask('DELETE', `${engineOf(cluster.scope)}/${kind}/${stored.ID}`).then(() => navigate(cluster.link(kind))));
     }
     return html`${!isManaged(stored) && html`<a class="button" href=${cluster.link(kind, name, 'rotate')}><${Icon} name="again" />${say('secrets.rotate')}</a>`}
         <${Button} icon="bin" kind="danger" label=${say('secrets.remove')} disabled=${isUsed} tip=${isUsed ? say('secrets.inUse') : undefined} onClick=${remove} />`;
 }
 
-/** @param {Given & { name: string, tab: string }} given */
+/**
+ * Renders the details or the rotation form of an existing secret or config.
+ *
+ * @param {Given & { name: string, tab: string }} given
+ */
 function Known({ cluster, kind, name, tab }) {
     const response = useStore(cluster, kind);
     const stored = response.value?.all.find((candidate) => candidate.Spec.Name === name);
@@ -83,7 +87,11 @@ function Known({ cluster, kind, name, tab }) {
     <//>`;
 }
 
-/** @param {Given & { name: string, tab: string }} props */
+/**
+ * Renders the page of a secret or config, or the creation form if the name is `+`.
+ *
+ * @param {Given & { name: string, tab: string }} props
+ */
 export function One(props) {
     const { cluster, kind, name } = props;
     if (name !== '+') return html`<${Known} ...${props} />`;

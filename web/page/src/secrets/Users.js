@@ -1,4 +1,5 @@
-// The services that use a secret or config, and how far its rotation has come. The swarm knows that, so it outlasts the page.
+// The services that use a secret or config, and the progress of a rotation. The progress is derived from the swarm's state, and
+// so survives a reload.
 import { useSignal } from '@preact/signals';
 import { useAnswer } from '../dashboard/answers.js';
 import { Section } from '../dashboard/Page.js';
@@ -10,15 +11,17 @@ import { engineOf } from '../picture/engine.js';
 import { reasonOf } from '../picture/reasons.js';
 import { conditionOf } from '../picture/states.js';
 import { say } from '../words.js';
-import { handOut } from './store.js';
+import { rollOutVersion } from './store.js';
 import { progressOf, usersOf, usesIn } from './versions.js';
 
 const ENDED = ['complete', 'failed', 'rejected', 'shutdown', 'orphaned', 'remove'];
 
-/** The worst first. @type {[progress: ReturnType<typeof progressOf>, kind: string][]} */
+/** The CSS class of each rotation state, worst first. @type {[progress: ReturnType<typeof progressOf>, kind: string][]} */
 const KINDS = [['failing', 'bad'], ['rolledBack', 'warn'], ['behind', 'warn'], ['updating', 'busy'], ['done', 'good']];
 
 /**
+ * Renders the services that use any of the versions, with a button to resume an incomplete rotation.
+ *
  * @param {{
  *   cluster: import('../dashboard/Dashboard.js').Cluster, kind: import('./versions.js').Kind, store: import('./store.js').Store,
  *   versions: import('./versions.js').Stored[], onChanged: () => void,
@@ -42,12 +45,12 @@ export function Users({ cluster, kind, store, versions, onChanged }) {
     });
     const named = (/** @type {string[]} */ ...progresses) => rows.filter((row) => progresses.includes(row.progress)).map((row) => row.name).join(', ');
 
-    async function goOn() {
+    async function resumeRotation() {
         const jobs = rows.filter((row) => row.isJob && ['behind', 'rolledBack'].includes(row.progress)).map((row) => row.name).join(', ');
         const text = `${say('secrets.continueWhat', { name: names[0], names: named('behind', 'rolledBack') })} ${jobs && say('secrets.jobsRun', { names: jobs })}`;
         if (!(await question({ title: say('secrets.continue'), text, action: say('secrets.update') }))) return;
         isBusy.value = true;
-        await handOut(scope, kind, versions[0], store);
+        await rollOutVersion(scope, kind, versions[0], store);
         isBusy.value = false;
         onChanged();
     }
@@ -69,7 +72,7 @@ export function Users({ cluster, kind, store, versions, onChanged }) {
     if (isRotated) columns.push({ label: say('secrets.version'), value: (row) => [...new Set(row.uses.map((use) => use.name))].join(', ') });
     const statusKinds = isRotated && tasks.value ? KINDS.filter(([progress]) => named(progress) && (progress !== 'done' || rows.every((row) => row.progress === 'done'))) : [];
     const canGoOn = isRotated && named('behind', 'rolledBack');
-    return html`<${Section} title=${say('secrets.usedBy')} actions=${canGoOn && html`<${Button} kind="main" busy=${isBusy.value} label=${say('secrets.continue')} onClick=${goOn} />`}>
+    return html`<${Section} title=${say('secrets.usedBy')} actions=${canGoOn && html`<${Button} kind="main" busy=${isBusy.value} label=${say('secrets.continue')} onClick=${resumeRotation} />`}>
         ${tasks.failure && html`<p class="notice bad" role="alert">${tasks.failure}</p>`}
         ${statusKinds.map(([progress, mark]) => html`<p key=${progress} class=${'notice ' + mark} role="status">${say('secrets.progress.' + progress, { name: names[0], names: named(progress) })}</p>`)}
         <${Table} label=${say('secrets.usedBy')} rows=${rows} columns=${columns} keyOf=${(/** @type {{ id: string }} */ row) => row.id} empty=${say('secrets.noUsers')} />

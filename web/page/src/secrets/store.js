@@ -10,10 +10,16 @@ import { usersOf, usesIn, versionsOf } from './versions.js';
 /** @typedef {import('./versions.js').Stored} Stored */
 /** @typedef {{ all: Stored[], services: any[] }} Store */
 
-/** The file of a stack is kept as a config, but shown with its stack. @param {Stored} stored */
+/** Returns false for a config that stores a stack's compose file, which the stack's page shows instead. @param {Stored} stored */
 const isOwn = (stored) => !('io.panal.stack-file' in (stored.Spec.Labels ?? {}));
 
-/** @param {Cluster} cluster @param {Kind} kind @returns {import('../dashboard/answers.js').Answer<Store>} */
+/**
+ * Polls all secrets or configs, together with the specs of all services.
+ *
+ * @param {Cluster} cluster
+ * @param {Kind} kind
+ * @returns {import('../dashboard/answers.js').Answer<Store>}
+ */
 export function useStore({ scope, picture }, kind) {
     const changed = [...picture.services.values()].map((service) => service.updatedAt + service[kind]).join();
     const all = useAnswer(`${engineOf(scope)}/${kind}`, [changed], 10_000);
@@ -26,15 +32,16 @@ export function useStore({ scope, picture }, kind) {
 }
 
 /**
- * Gives a version to every service that has another one, as the same file. A service that refuses is told, and holds up
- * no other.
+ * Updates every service that uses another version to this version, under the same file name.
+ *
+ * A rejected update is shown as a toast, and does not stop the other updates.
  *
  * @param {string} scope
  * @param {Kind} kind
  * @param {Stored} version
  * @param {Store} store
  */
-export async function handOut(scope, kind, version, { all, services }) {
+export async function rollOutVersion(scope, kind, version, { all, services }) {
     const others = versionsOf(version, all).filter((candidate) => candidate.ID !== version.ID);
     /** @param {any} spec */
     function change(spec) {

@@ -1,9 +1,13 @@
-// Secrets and configs never change, so new content is a new version. Objects and specs are those of the Engine API.
+// Versions of secrets and configs. Both are immutable, so new content needs a new object. Objects and specs have the Engine API's
+// form.
 
 /** @typedef {'secrets' | 'configs'} Kind */
 /** @typedef {{ ID: string, CreatedAt: string, Spec: { Name: string, Labels?: Record<string, string>, Data?: string, Templating?: { Name: string }, Driver?: { Name: string } } }} Stored */
 
-/** `panal stack deploy` marks its versions in the same way, and so takes one that has the content of its file. */
+/**
+ * The label with a version's base name. `panal stack deploy` sets the same label, and so reuses a version whose content matches
+ * the file.
+ */
 const VERSION_OF = 'io.panal.version-of';
 const STACK = 'com.docker.stack.namespace';
 const REPOSITORY = 'io.panal.backup.to';
@@ -11,20 +15,34 @@ const LONGEST_NAME = 64;
 
 const MEMBERS = { secrets: ['Secrets', 'SecretName', 'SecretID'], configs: ['Configs', 'ConfigName', 'ConfigID'] };
 
-/** @param {Stored} stored */
+/** Returns the base name that all versions of a secret or config share. @param {Stored} stored */
 export const plainName = (stored) => stored.Spec.Labels?.[VERSION_OF] || stored.Spec.Name;
 
-/** @param {{ Spec: { Labels?: Record<string, string> } }} object */
+/** Returns the name of an object's stack, or an empty string. @param {{ Spec: { Labels?: Record<string, string> } }} object */
 export const stackOf = (object) => object.Spec.Labels?.[STACK] ?? '';
 
-/** A driver has the content, or Panal has given it a form of its own. @param {Stored} stored */
+/**
+ * Returns whether a driver holds the content or Panal defines the format. The page does not rotate such an object.
+ *
+ * @param {Stored} stored
+ */
 export const isManaged = ({ Spec }) => Boolean(Spec.Driver?.Name) || Object.keys(Spec.Labels ?? {}).some((label) => label.startsWith('io.panal.') && label !== VERSION_OF);
 
-/** The newest first. @param {Stored} stored @param {Stored[]} all */
+/**
+ * Returns all versions of a secret or config, newest first.
+ *
+ * @param {Stored} stored
+ * @param {Stored[]} all
+ */
 export const versionsOf = (stored, all) =>
     all.filter((candidate) => plainName(candidate) === plainName(stored) && stackOf(candidate) === stackOf(stored)).sort((one, other) => Date.parse(other.CreatedAt) - Date.parse(one.CreatedAt));
 
-/** The spec of the next version, without its content. @param {Stored} stored @param {Stored[]} all */
+/**
+ * Returns the next version's spec, with a free name such as `NAME_v2` and without content.
+ *
+ * @param {Stored} stored
+ * @param {Stored[]} all
+ */
 export function nextVersion(stored, all) {
     const versions = versionsOf(stored, all);
     const named = (/** @type {number} */ number) => plainName(stored).slice(0, LONGEST_NAME - `_v${number}`.length) + `_v${number}`;
@@ -34,7 +52,7 @@ export function nextVersion(stored, all) {
 }
 
 /**
- * Where a task's spec uses secrets or configs: as a file, or as the repository for the backups of a volume.
+ * Lists a task spec's references to secrets or configs: as a file, or as the repository for a volume's backups.
  *
  * @param {Kind} kind
  * @param {any} template a service's `TaskTemplate`, or a task's `Spec`
@@ -58,7 +76,14 @@ export function usesIn(kind, template, all) {
     return [...files, ...repositories];
 }
 
-/** The services that use one of some versions, and how. @param {Kind} kind @param {Stored[]} versions @param {any[]} services @param {Stored[]} all */
+/**
+ * Returns the services that use any of the versions, each with its references.
+ *
+ * @param {Kind} kind
+ * @param {Stored[]} versions
+ * @param {any[]} services
+ * @param {Stored[]} all
+ */
 export function usersOf(kind, versions, services, all) {
     return services
         .map((service) => ({
@@ -72,7 +97,8 @@ export function usersOf(kind, versions, services, all) {
 }
 
 /**
- * How far a service has come with the newest version. Its tasks decide: a spec changes before its update begins.
+ * Returns a service's progress towards the newest version. The tasks are checked too, because a spec changes before the update
+ * begins.
  *
  * @param {string[]} desired the versions in its spec
  * @param {string[]} running those in its tasks that have not ended

@@ -1,4 +1,4 @@
-// The time that a session has left.
+// The countdown to a session's expiry.
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
@@ -10,13 +10,13 @@ import { say } from '../words.js';
 
 const SOON_SECONDS = 600;
 
-/** `3:59:08`. @param {number} seconds */
+/** Formats a duration as `3:59:08`. @param {number} seconds */
 export function clockTime(seconds) {
     const [hours, minutes, rest] = [seconds / 3600, (seconds / 60) % 60, seconds % 60].map(Math.floor);
     return `${hours}:${String(minutes).padStart(2, '0')}:${String(rest).padStart(2, '0')}`;
 }
 
-/** @param {{ session: Session }} given */
+/** Renders a session's remaining time, and the button that extends the session. @param {{ session: Session }} given */
 export function Clock({ session }) {
     const now = useSignal(Date.now());
     useEffect(() => {

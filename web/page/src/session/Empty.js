@@ -1,11 +1,11 @@
-// The middle when nothing is open: what to begin with.
+// The placeholder of a session's main area while no pane is open.
 import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
 import { useTemplates } from './templates.js';
 
-/** @param {{ session: Session }} given */
+/** Renders the templates for a session without machines, and otherwise a hint. @param {{ session: Session }} given */
 export function Empty({ session }) {
     const templates = useTemplates();
     if (session.machines.length || session.state === 'making') {

@@ -1,11 +1,15 @@
-// A session that is over, or never was.
+// The page for a session that has ended or does not exist.
 import { useEffect } from 'preact/hooks';
 import { forget } from '../home/remembered.js';
 import { html } from '../parts/html.js';
 import { Cell } from '../parts/Icon.js';
 import { say } from '../words.js';
 
-/** @param {{ sessionKey: string, name?: string }} given */
+/**
+ * Renders the notice, and removes the session from this browser's recent sessions.
+ *
+ * @param {{ sessionKey: string, name?: string }} given
+ */
 export function Ended({ sessionKey, name }) {
     useEffect(() => forget(sessionKey), [sessionKey]);
     return html`<main class="waiting ended">

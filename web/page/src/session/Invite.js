@@ -1,21 +1,21 @@
-// Others may come: by the session's link, and the teacher by a switch.
+// Shares a session: by link with anybody, and by a checkbox with the teacher.
 import { useSignal } from '@preact/signals';
 import { Button } from '../parts/Button.js';
 import { Dialog } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
-import { attempt, tell } from '../parts/toasts.js';
+import { attempt, showToast } from '../parts/toasts.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
 import { isNarrow } from './layout.js';
 
-/** @param {{ session: Session }} given */
+/** Renders the invite button and its dialog. @param {{ session: Session }} given */
 export function Invite({ session }) {
     const isOpen = useSignal(false);
     const link = `${location.origin}/s/${session.key}`;
     const close = () => (isOpen.value = false);
     async function copy() {
         await navigator.clipboard.writeText(link);
-        tell(say('session.linkCopied'), 'good');
+        showToast(say('session.linkCopied'), 'good');
     }
     /** @param {Event & { currentTarget: HTMLInputElement }} event */
     const invite = ({ currentTarget }) =>

@@ -1,13 +1,13 @@
-// One machine in the list: what it is, how it is, and what can be done with it.
+// One entry of a session's list of machines.
 import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { Menu } from '../parts/Menu.js';
-import { attempt, tell } from '../parts/toasts.js';
+import { attempt, showToast } from '../parts/toasts.js';
 import { ask, withoutKeys } from '../server.js';
 import { say } from '../words.js';
-import { faultItems, faultText, mend } from './faults.js';
+import { faultItems, faultText, removeFault } from './faults.js';
 import { area } from './layout.js';
 import { Ports } from './Ports.js';
 import { Usage } from './Usage.js';
@@ -30,6 +30,8 @@ function RoleMark({ machine }) {
 }
 
 /**
+ * Renders a machine's state, role, address, ports, faults and usage, with the action menus.
+ *
  * @param {{
  *   machine: Machine, session: Session, live: import('../live.js').Live, desk: import('./desk.js').Desk,
  * }} given
@@ -44,7 +46,7 @@ export function MachineCard({ machine, session, live, desk }) {
     const open = inMiddle(() => desk.terminal(machine.name));
     async function copy() {
         await navigator.clipboard.writeText(machine.address);
-        tell(say('machine.addressCopied', { address: machine.address }), 'good');
+        showToast(say('machine.addressCopied', { address: machine.address }), 'good');
     }
     const actions = [
         { label: say('machine.terminal'), icon: 'terminal', onSelect: inMiddle(() => desk.another(machine.name)) },
@@ -68,7 +70,7 @@ export function MachineCard({ machine, session, live, desk }) {
             <span class="machine-address soft">${machine.address}</span>
             <${Ports} session=${session} machine=${machine} />
             ${machine.faults.map(
-                (fault) => html`<button type="button" class="mark warn fault" title=${say('fault.mend')} onClick=${() => mend(session, machine, fault.kind)}>
+                (fault) => html`<button type="button" class="mark warn fault" title=${say('fault.mend')} onClick=${() => removeFault(session, machine, fault.kind)}>
                     ${faultText(fault)}<${Icon} name="close" /><span class="unseen">${say('fault.mend')}</span>
                 </button>`,
             )}

@@ -1,4 +1,4 @@
-// The session's machines, and how new ones are made.
+// The sidebar with a session's machines.
 import { useSignal } from '@preact/signals';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
@@ -10,6 +10,8 @@ import { MachineCard } from './MachineCard.js';
 import { useTemplates } from './templates.js';
 
 /**
+ * Renders the list of machines, and the controls that add a machine or apply a template.
+ *
  * @param {{
  *   session: Session, live: import('../live.js').Live, desk: import('./desk.js').Desk, children?: unknown,
  * }} given

@@ -1,11 +1,15 @@
-// What concerns the whole session: no connection, or a word from the teacher.
+// Banners that concern the whole session.
 import { useSignal } from '@preact/signals';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { say } from '../words.js';
 
-/** @param {{ live: import('../live.js').Live }} given */
+/**
+ * Renders the warning of a lost connection, and the teacher's latest message until dismissed.
+ *
+ * @param {{ live: import('../live.js').Live }} given
+ */
 export function Notices({ live }) {
     const read = useSignal('');
     const message = live.message.value;

@@ -1,18 +1,22 @@
-// One terminal, or one machine's files, with what its machine's state means for it.
+// One pane of a session: a machine's terminal or file browser.
 import { useSignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import { FilesPane } from '../files/FilesPane.js';
-import { dropped, uploadAll } from '../files/upload.js';
+import { collectDroppedFiles, uploadAll } from '../files/upload.js';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { withoutKeys } from '../server.js';
 import { TerminalView } from '../terminal/TerminalView.js';
 import { say } from '../words.js';
-import { mend } from './faults.js';
+import { removeFault } from './faults.js';
 import { paneName, panelId } from './names.js';
 
-/** Why nothing can be typed, and what helps. @param {{ machine: Machine, session: Session }} given */
+/**
+ * Renders the overlay for a machine that is not running, with a start button if the user stopped or killed the machine.
+ *
+ * @param {{ machine: Machine, session: Session }} given
+ */
 function Off({ machine, session }) {
     if (machine.state === 'running' || machine.state === 'paused') return null;
     const fault = machine.faults.find(({ kind }) => kind === 'kill' || kind === 'stop');
@@ -20,11 +24,13 @@ function Off({ machine, session }) {
         ${machine.state === 'making' ? html`<span class="spinner" />` : html`<${Icon} name=${machine.state === 'failed' ? 'warning' : 'power'} />`}
         <strong>${machine.name}: ${say('machine.is.' + machine.state)}</strong>
         ${machine.error && html`<pre>${withoutKeys(machine.error)}</pre>`}
-        ${fault && html`<${Button} kind="main" icon="play" label=${say('machine.start')} onClick=${() => mend(session, machine, fault.kind)} />`}
+        ${fault && html`<${Button} kind="main" icon="play" label=${say('machine.start')} onClick=${() => removeFault(session, machine, fault.kind)} />`}
     </div>`;
 }
 
 /**
+ * Renders a terminal or file browser, and uploads files that are dropped on the pane.
+ *
  * @param {{
  *   pane: import('./desk.js').Pane, machine: Machine, session: Session, desk: import('./desk.js').Desk,
  *   isSeen: boolean, hasHead: boolean,
@@ -58,7 +64,7 @@ export function Pane({ pane, machine, session, desk, isSeen, hasHead }) {
         isOver.value = false;
         if (!event.dataTransfer?.files.length) return;
         event.preventDefault();
-        uploadAll(place, machine.name, desk.directory(pane), await dropped(event.dataTransfer));
+        uploadAll(place, machine.name, desk.directory(pane), await collectDroppedFiles(event.dataTransfer));
     }
     return html`<section
         id=${panelId(pane.id)}

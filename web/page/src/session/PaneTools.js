@@ -1,4 +1,4 @@
-// What can be done with the open terminals.
+// The toolbar beside the tabs of a session's panes.
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Menu } from '../parts/Menu.js';
@@ -6,7 +6,11 @@ import { screenReader, zoom } from '../terminal/settings.js';
 import { say } from '../words.js';
 import { isNarrow } from './layout.js';
 
-/** @param {{ session: Session, desk: import('./desk.js').Desk }} given */
+/**
+ * Renders the controls for a new terminal, typing in all terminals, the grid layout and the terminal settings.
+ *
+ * @param {{ session: Session, desk: import('./desk.js').Desk }} given
+ */
 export function PaneTools({ session, desk }) {
     const pane = desk.panes.value.find((candidate) => candidate.id === desk.chosen.value);
     const machine = pane?.machine ?? '';

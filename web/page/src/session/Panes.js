@@ -1,4 +1,4 @@
-// The middle: terminals and files, one at a time or side by side.
+// A session's main area, with terminals and file browsers.
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { Tabs } from '../parts/Tabs.js';
@@ -9,7 +9,11 @@ import { paneName, panelId } from './names.js';
 import { Pane } from './Pane.js';
 import { PaneTools } from './PaneTools.js';
 
-/** @param {{ session: Session, desk: import('./desk.js').Desk, isShown: boolean }} given */
+/**
+ * Renders the open panes as tabs or as a grid. Hidden panes stay mounted.
+ *
+ * @param {{ session: Session, desk: import('./desk.js').Desk, isShown: boolean }} given
+ */
 export function Panes({ session, desk, isShown }) {
     const panes = desk.panes.value;
     const isGrid = desk.layout.value === 'grid' && !isNarrow.value;

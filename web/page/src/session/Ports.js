@@ -1,26 +1,32 @@
 // The ports that a machine's services are published on, as links that open them.
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
-import { tell } from '../parts/toasts.js';
+import { showToast } from '../parts/toasts.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
 
-/** Opens a port in a new window; the server knows its address. @param {Session} session @param {Machine} machine @param {number} port */
+/**
+ * Opens a machine's port in a new window, at the URL that the server returns.
+ *
+ * @param {Session} session
+ * @param {Machine} machine
+ * @param {number} port
+ */
 async function openPort(session, machine, port) {
-    // Opened at once: a browser blocks windows that come later than the click.
+    // Open the window before the request: browsers block popups that do not directly follow a click.
     const page = open('', '_blank');
     try {
         const { url } = await ask('POST', `/api/sessions/${session.key}/machines/${machine.name}/ports/${port}`);
-        if (!page) return tell(say('machine.blocked', { url }), 'bad');
+        if (!page) return showToast(say('machine.blocked', { url }), 'bad');
         page.opener = null;
         page.location.replace(url);
     } catch (failure) {
         page?.close();
-        tell(/** @type {Error} */ (failure).message, 'bad');
+        showToast(/** @type {Error} */ (failure).message, 'bad');
     }
 }
 
-/** @param {{ session: Session, machine: Machine }} given */
+/** Renders a link for each published port of a machine. @param {{ session: Session, machine: Machine }} given */
 export function Ports({ session, machine }) {
     return html`
         ${machine.ports.map(

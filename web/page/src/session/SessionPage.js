@@ -1,4 +1,4 @@
-// One session: its machines, terminals, picture and lesson.
+// The page of a playground session: machines, terminals, map and lesson.
 import { useSignalEffect } from '@preact/signals';
 import { useEffect, useLayoutEffect, useMemo } from 'preact/hooks';
 import { Uploads } from '../files/Uploads.js';
@@ -19,7 +19,7 @@ import { Panes } from './Panes.js';
 import { Areas, Top } from './Top.js';
 import { sessionName } from './names.js';
 
-/** @param {{ sessionKey: string }} given */
+/** Connects to a session, and renders the session's resizable panels. @param {{ sessionKey: string }} given */
 export function SessionPage({ sessionKey }) {
     const live = useMemo(() => openLive('/api/sessions/' + sessionKey), [sessionKey]);
     const desk = useMemo(() => openDesk(sessionKey), [sessionKey]);

@@ -1,4 +1,4 @@
-// The session's first line: its name, its time, and what can be done with all of it.
+// A session's header, and the navigation bar on phones.
 import { createSession, useMe } from '../home/me.js';
 import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
@@ -6,9 +6,9 @@ import { html } from '../parts/html.js';
 import { Cell, Icon } from '../parts/Icon.js';
 import { Menu } from '../parts/Menu.js';
 import { Preferences } from '../parts/theme.js';
-import { attempt, tell } from '../parts/toasts.js';
-import { quoted } from '../picture/reasons.js';
-import { go } from '../route.js';
+import { attempt, showToast } from '../parts/toasts.js';
+import { quote } from '../picture/reasons.js';
+import { navigate } from '../route.js';
 import { ask, withoutKeys } from '../server.js';
 import { say } from '../words.js';
 import { Clock } from './Clock.js';
@@ -39,7 +39,7 @@ async function save(session) {
     });
     if (!formValues) return;
     const saved = await attempt(() => ask('POST', `/api/sessions/${session.key}/template`, formValues));
-    if (saved) tell(say('session.saved', { name: formValues.name }), 'good');
+    if (saved) showToast(say('session.saved', { name: formValues.name }), 'good');
 }
 
 /** @param {Session} session @param {boolean} isTeacher */
@@ -52,7 +52,7 @@ function actions(session, isTeacher) {
     return [
         { label: say('session.clone'), hint: say('session.cloneWhat'), icon: 'copy', disabled: hasNone, onSelect: async () => {
             const made = await createSession(path + '/clone');
-            if (made) go('/s/' + made.key);
+            if (made) navigate('/s/' + made.key);
         } },
         ...(isTeacher ? [{ label: say('session.save'), icon: 'save', disabled: hasNone, onSelect: () => save(session) }] : []),
         isOn
@@ -65,7 +65,7 @@ function actions(session, isTeacher) {
 
 const AREAS = /** @type {const} */ ([['machines', 'server'], ['panes', 'terminal'], ['map', 'grid'], ['lesson', 'book']]);
 
-/** @param {{ session: Session }} given */
+/** Renders the session's name, status, panel toggles, remaining time and actions. @param {{ session: Session }} given */
 export function Top({ session }) {
     const me = useMe();
     const isBusy = session.state === 'making';
@@ -74,7 +74,7 @@ export function Top({ session }) {
         <h1 class="clip">${sessionName(session)}</h1>
         <div class="top-note soft clip" role="status">
             ${isBusy && html`<span class="spinner" />`} ${isBusy && (session.step ? say('session.step.' + session.step.kind, session.step) : say('session.making'))}
-            ${!isBusy && session.note && html`<span class="mark bad clip" title=${withoutKeys(session.note)}><span class="clip">${say('session.failed')} ${quoted(withoutKeys(session.note))}</span></span>`}
+            ${!isBusy && session.note && html`<span class="mark bad clip" title=${withoutKeys(session.note)}><span class="clip">${say('session.failed')} ${quote(withoutKeys(session.note))}</span></span>`}
         </div>
         ${session.canRetry && html`<${Button} small icon="again" kind="main" label=${say('session.retry')} onClick=${() => retry(session)} />`}
         ${!isNarrow.value &&
@@ -92,7 +92,7 @@ export function Top({ session }) {
     </header>`;
 }
 
-/** On a phone: which part is seen. @param {{ session: Session }} given */
+/** Renders the bar that switches between panels, only on a narrow screen. @param {{ session: Session }} given */
 export function Areas({ session }) {
     if (!isNarrow.value) return null;
     return html`<nav class="areas" aria-label=${say('session.areas')}>

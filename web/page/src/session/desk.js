@@ -1,6 +1,6 @@
-// What lies open in the middle of a session: terminals, and machines' files.
+// The state of a session's open panes (the desk): terminals and file browsers.
 import { signal } from '@preact/signals';
-import { kept } from '../parts/kept.js';
+import { createStoredSignal } from '../parts/kept.js';
 import { mayLeave } from '../parts/unsaved.js';
 
 /**
@@ -12,23 +12,23 @@ import { mayLeave } from '../parts/unsaved.js';
 /** @param {string} machine @param {Pane['kind']} kind @param {number} number @returns {Pane} */
 const pane = (machine, kind, number) => ({ id: `${machine}/${kind}/${number}`, machine, kind, number });
 
-/** @param {string} key the session's */
+/** Creates the state of a session's panes, restored from local storage. @param {string} key the session's key */
 export function openDesk(key) {
-    const panes = kept('panes.' + key, /** @type {Pane[]} */ ([]));
-    const chosen = kept('pane.' + key, '');
-    const layout = kept('layout', /** @type {'one' | 'grid'} */ ('one'));
-    /** Whether what is typed goes to all terminals. */
+    const panes = createStoredSignal('panes.' + key, /** @type {Pane[]} */ ([]));
+    const chosen = createStoredSignal('pane.' + key, '');
+    const layout = createStoredSignal('layout', /** @type {'one' | 'grid'} */ ('one'));
+    /** Whether keyboard input is broadcast to all terminals. */
     const isToAll = signal(false);
-    /** Counts up when the chosen pane shall have the keyboard. */
+    /** Incremented to request the keyboard focus for the selected pane. */
     const focus = signal(0);
     /** @type {Map<string, import('../terminal/shell.js').Shell>} */
     const shells = new Map();
     /** @type {Map<string, ((shell: import('../terminal/shell.js').Shell) => void)[]>} */
     const awaited = new Map();
 
-    /** A machine that is being made, whose terminal shall be shown. */
+    /** The name of a machine being created, whose terminal opens once the machine runs. */
     let desired = '';
-    /** Nothing was opened yet: the first machine's terminal comes by itself. */
+    /** Whether no pane has been opened yet, so that the first machine's terminal opens automatically. */
     let isFresh = panes.peek().length === 0;
 
     /** @param {string} id */
@@ -37,7 +37,7 @@ export function openDesk(key) {
         focus.value = focus.peek() + 1;
     }
 
-    /** Shows a pane, which is opened unless it is open. @param {Pane} next */
+    /** Selects a pane, and opens the pane first if necessary. @param {Pane} next */
     function show(next) {
         const open = panes.peek();
         isFresh = false;
@@ -56,7 +56,13 @@ export function openDesk(key) {
         isToAll,
         focus,
         choose,
-        /** From the row of tabs, which keeps the keyboard when it is only passed. @param {string} id @param {boolean} isEntered */
+        /**
+         * Selects a pane from the tab bar. The focus moves to the pane only if `isEntered`, so that arrow keys stay in the tab
+         * bar.
+         *
+         * @param {string} id
+         * @param {boolean} isEntered
+         */
         look(id, isEntered) {
             if (isEntered) choose(id);
             else chosen.value = id;
@@ -67,7 +73,7 @@ export function openDesk(key) {
         awaitTerminal: (machine) => void (desired = machine),
         /** @param {string} machine */
         files: (machine) => show(pane(machine, 'files', 1)),
-        /** @param {string} machine */
+        /** Opens an additional terminal on a machine, with the lowest free number. @param {string} machine */
         another(machine) {
             const taken = panes.value.filter((candidate) => candidate.machine === machine && candidate.kind === 'terminal');
             let number = 1;
@@ -81,7 +87,11 @@ export function openDesk(key) {
             panes.value = panes.value.filter((candidate) => candidate.id !== id);
             if (chosen.value === id) choose(panes.value[Math.min(at, panes.value.length - 1)]?.id ?? '');
         },
-        /** Follows the machines: what belongs to those that are gone is closed. @param {Machine[]} machines */
+        /**
+         * Reconciles the panes with the machines: closes the panes of removed machines, and opens an awaited terminal.
+         *
+         * @param {Machine[]} machines
+         */
         follow(machines) {
             const left = panes.peek().filter((candidate) => machines.some((machine) => machine.name === candidate.machine));
             if (left.length < panes.peek().length) panes.value = left;
@@ -99,7 +109,11 @@ export function openDesk(key) {
             const next = panes.value.at((at + (way === 'next' ? 1 : -1)) % panes.value.length);
             if (next) choose(next.id);
         },
-        /** Types in all terminals at once, one at least for each machine, or in one again. @param {Machine[]} machines */
+        /**
+         * Toggles the broadcast of input to all terminals. Enabling the broadcast opens a terminal on each running machine.
+         *
+         * @param {Machine[]} machines
+         */
         toggleAll(machines) {
             isToAll.value = !isToAll.value;
             if (!isToAll.value) return;
@@ -108,21 +122,35 @@ export function openDesk(key) {
             layout.value = 'grid';
             if (before) choose(before);
         },
-        /** @param {string} id @param {import('../terminal/shell.js').Shell | null} shell */
+        /**
+         * Registers a pane's shell, or unregisters the shell if null.
+         *
+         * @param {string} id
+         * @param {import('../terminal/shell.js').Shell | null} shell
+         */
         hold(id, shell) {
             if (!shell) return void shells.delete(id);
             shells.set(id, shell);
             awaited.get(id)?.forEach((next) => next(shell));
             awaited.delete(id);
         },
-        /** What a person typed in one of them. @param {string} id @param {string} text */
+        /**
+         * Sends keyboard input to a pane's shell, or to all shells during a broadcast.
+         *
+         * @param {string} id
+         * @param {string} text
+         */
         type(id, text) {
             if (isToAll.value) shells.forEach((shell) => shell.type(text));
             else shells.get(id)?.type(text);
         },
         /** @param {string} id */
         shell: (id) => shells.get(id),
-        /** Where dropped files go: into the shell's directory, when it tells. @param {Pane} pane */
+        /**
+         * Returns the target of dropped files: the shell's working directory if reported, otherwise `/root`.
+         *
+         * @param {Pane} pane
+         */
         directory: (pane) => shells.get(pane.id)?.directory.value || '/root',
         /**
          * Types a command into a machine's first terminal, which is shown.

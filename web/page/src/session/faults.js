@@ -1,10 +1,10 @@
-// What can be done to a machine to see how the cluster takes it. Each can be taken back.
+// Injects reversible faults into a machine, to show how the cluster reacts.
 import { question } from '../parts/dialogs.js';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
 
-/** In the order of the menu. @type {[FaultKind, import('../parts/Icon.js').IconName][]} */
+/** The kinds of fault and their icons, in menu order. @type {[FaultKind, import('../parts/Icon.js').IconName][]} */
 const KINDS = [
     ['kill', 'bolt'],
     ['stop', 'power'],
@@ -15,14 +15,24 @@ const KINDS = [
     ['full', 'disk'],
 ];
 
-/** Those that need a number: what is proposed, the least and the most. @type {Partial<Record<FaultKind, [number, number, number]>>} */
+/**
+ * The default, minimum and maximum of each fault that takes a number.
+ *
+ * @type {Partial<Record<FaultKind, [number, number, number]>>}
+ */
 const VALUES = { slow: [500, 8, 1_000_000], lossy: [20, 1, 100] };
 
 /** @param {Session} session @param {Machine} machine */
 const path = (session, machine) => `/api/sessions/${session.key}/machines/${machine.name}/faults`;
 
-/** @param {Session} session @param {Machine} machine @param {FaultKind} kind */
-async function cause(session, machine, kind) {
+/**
+ * Injects a fault into a machine, after prompting for a value if the fault needs one.
+ *
+ * @param {Session} session
+ * @param {Machine} machine
+ * @param {FaultKind} kind
+ */
+async function injectFault(session, machine, kind) {
     const range = VALUES[kind];
     /** @type {{ kind: FaultKind, value?: number }} */
     const fault = { kind };
@@ -36,10 +46,21 @@ async function cause(session, machine, kind) {
     await attempt(() => ask('POST', path(session, machine), fault));
 }
 
-/** @param {Session} session @param {Machine} machine @param {FaultKind} kind */
-export const mend = (session, machine, kind) => attempt(() => ask('DELETE', `${path(session, machine)}/${kind}`));
+/**
+ * Reverts an injected fault of a machine.
+ *
+ * @param {Session} session
+ * @param {Machine} machine
+ * @param {FaultKind} kind
+ */
+export const removeFault = (session, machine, kind) => attempt(() => ask('DELETE', `${path(session, machine)}/${kind}`));
 
-/** The menu's items: a fault that the machine has is taken back. @param {Session} session @param {Machine} machine */
+/**
+ * Returns the menu items that toggle each fault of a machine.
+ *
+ * @param {Session} session
+ * @param {Machine} machine
+ */
 export function faultItems(session, machine) {
     const items = KINDS.map(([kind, icon]) => {
         const isThere = machine.faults.some((fault) => fault.kind === kind);
@@ -49,11 +70,11 @@ export function faultItems(session, machine) {
             icon,
             checked: isThere,
             disabled: !isThere && machine.state !== 'running',
-            onSelect: () => (isThere ? mend(session, machine, kind) : cause(session, machine, kind)),
+            onSelect: () => (isThere ? removeFault(session, machine, kind) : injectFault(session, machine, kind)),
         };
     });
     return [{ title: say('fault.title', { machine: machine.name }) }, ...items];
 }
 
-/** `slow 500 kbit/s`. @param {Fault} fault */
+/** Formats a fault's badge, such as `slow 500 kbit/s`. @param {Fault} fault */
 export const faultText = ({ kind, value }) => say(`fault.${kind}.mark`, { value: value ?? '' });

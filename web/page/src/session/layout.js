@@ -1,6 +1,6 @@
-// Which parts of a session are seen: all at once in a window, one after the other on a phone.
+// The visibility and sizes of a session's panels: side by side on a wide screen, one at a time on a phone.
 import { signal } from '@preact/signals';
-import { kept } from '../parts/kept.js';
+import { createStoredSignal } from '../parts/kept.js';
 
 /** @typedef {'machines' | 'panes' | 'map' | 'lesson'} Area */
 
@@ -12,27 +12,32 @@ narrow.onchange = () => (isNarrow.value = narrow.matches);
 export const room = signal({ width: innerWidth, height: innerHeight });
 addEventListener('resize', () => (room.value = { width: innerWidth, height: innerHeight }));
 
-/** What the reader has set by moving a line, in pixels. */
-export const moved = kept('sizes', /** @type {{ machines?: number, map?: number, lesson?: number }} */ ({}));
-/** In a window. */
-const hidden = kept('hiddenAreas', { machines: false, panes: false, map: innerWidth < 1000, lesson: true });
-/** On a phone. */
-export const area = kept('shownArea', /** @type {Area} */ ('panes'));
+/** The panel sizes that the user has set by dragging a divider, in pixels. */
+export const moved = createStoredSignal('sizes', /** @type {{ machines?: number, map?: number, lesson?: number }} */ ({}));
+/** The panels that are hidden on a wide screen. */
+const hidden = createStoredSignal('hiddenAreas', { machines: false, panes: false, map: innerWidth < 1000, lesson: true });
+/** The single panel that is visible on a phone. */
+export const area = createStoredSignal('shownArea', /** @type {Area} */ ('panes'));
 
-/** @param {Area} which */
+/** Returns whether a panel is visible at the current screen width. @param {Area} which */
 export const isShown = (which) => (isNarrow.value ? area.value === which : !hidden.value[which]);
 
-/** @param {Area} which @param {boolean} isWanted */
+/**
+ * Shows or hides a panel in the layout for wide screens.
+ *
+ * @param {Area} which
+ * @param {boolean} isWanted
+ */
 export const show = (which, isWanted) => void (hidden.value = { ...hidden.peek(), [which]: !isWanted });
 
-/** So wide are terminals that show `docker service ps` without breaking its lines. */
+/** The width in pixels at which a terminal shows `docker service ps` without wrapping. */
 const TERMINALS = 1026;
 const LEAST_MIDDLE = 320;
 
 /** @param {number} size @param {number} least @param {number} most */
 const range = (size, least, most) => ({ size: Math.round(Math.max(least, Math.min(most, size))), least, most: Math.max(least, most) });
 
-/** The widths of machines and lesson and the height of the map, and how far each may be moved. */
+/** Returns the widths of the machine list and the lesson, and the height of the map, each with its limits. */
 export function sizes() {
     const { width, height } = room.value;
     const machines = range(moved.value.machines ?? 284, 208, 480);

@@ -1,20 +1,21 @@
-// The templates, asked for once.
+// Fetches and caches the session templates.
 import { computed, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
-import { localized } from '../words.js';
+import { localize } from '../words.js';
 
 const known = signal(/** @type {Template[] | null} */ (null));
 
-/** With their titles in the reader's language as `text`; none until they have come. */
-const templates = computed(() => (known.value ?? []).map((template) => ({ ...template, text: localized(template.title) || template.name })));
+/** The templates, each with the translated title as `text`. Empty until loaded. */
+const templates = computed(() => (known.value ?? []).map((template) => ({ ...template, text: localize(template.title) || template.name })));
 
-/** Asks anew: one was added or removed. */
+/** Fetches the templates again, such as after a template was added or removed. */
 export async function refreshTemplates() {
     known.value = (await attempt(() => ask('GET', '/api/templates'))) ?? known.value;
 }
 
+/** Returns the signal with the templates, which are fetched on first use. */
 export function useTemplates() {
     useEffect(() => {
         if (!known.value) refreshTemplates();

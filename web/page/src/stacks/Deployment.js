@@ -1,11 +1,11 @@
-// How a stack's last deployment from this page goes, or how it ended.
+// The progress or result of a stack's last deployment from the dashboard.
 import { Ago } from '../dashboard/formats.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { say } from '../words.js';
 
 /**
- * An end is green or red only while the services agree with it.
+ * Renders a deployment's state and output. A result is green or red only while the services' current health matches the result.
  *
  * @param {{
  *   progress: { state: 'changing' | 'waiting' | 'deployed' | 'failed', output: string, failure: string, startedAt: string, endedAt: string },

@@ -27,7 +27,11 @@ function changes({ Changed, Images, ReturnsTo }) {
         ${!Changed.length && html`<span class="soft">${say('stacks.noChange')}</span>`}`;
 }
 
-/** @param {{ scope: string, name: string }} given */
+/**
+ * Polls and renders a stack's releases, with outcome, changed images, author and time.
+ *
+ * @param {{ scope: string, name: string }} given
+ */
 export function Releases({ scope, name }) {
     const rows = useAnswer(`${scope}/releases/${encodeURIComponent(name)}`, [], 2000).value?.Releases;
     if (!rows) return null;

@@ -1,4 +1,4 @@
-// What a deployment of the edited file would do.
+// The preview of a deployment of the edited compose file.
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
 
@@ -18,7 +18,11 @@ function Notes({ notes, kind, title }) {
     </div>`;
 }
 
-/** @param {{ review: Reviewed }} given */
+/**
+ * Renders a review's errors, the diff against the running stack, the objects that are kept, and the warnings.
+ *
+ * @param {{ review: Reviewed }} given
+ */
 export function Review({ review: { problems, warnings, difference, kept } }) {
     const lines = difference.split('\n').filter(Boolean);
     return html`<${Notes} notes=${problems} kind="bad" title=${say('stacks.problems')} />

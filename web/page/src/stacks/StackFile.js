@@ -1,4 +1,4 @@
-// A stack's compose file: edit it, see the difference, deploy it.
+// Edits, reviews and deploys a stack's compose file.
 import { useSignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import { useAnswer } from '../dashboard/answers.js';
@@ -8,7 +8,7 @@ import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
 import { mayLeave, useUnsaved } from '../parts/unsaved.js';
-import { go } from '../route.js';
+import { navigate } from '../route.js';
 import { ask, Refusal } from '../server.js';
 import { say } from '../words.js';
 import { Review } from './Review.js';
@@ -30,10 +30,14 @@ const FIRST = `services:
 /** @type {Source} */
 const NONE = { origin: 'none', text: '', variables: '', revision: '' };
 
-/** @param {{ cluster: Cluster }} given */
+/** Renders the editor for a new stack, with an example file. @param {{ cluster: Cluster }} given */
 export const NewStack = ({ cluster }) => html`<${Editing} cluster=${cluster} source=${NONE} />`;
 
-/** @param {{ cluster: Cluster, stack: { name: string } }} given */
+/**
+ * Loads an existing stack's compose file, and renders the editor.
+ *
+ * @param {{ cluster: Cluster, stack: { name: string } }} given
+ */
 export function StackFile({ cluster, stack: { name } }) {
     const desired = useSignal({ running: false, turn: 0 });
     const { running, turn } = desired.value;
@@ -43,7 +47,9 @@ export function StackFile({ cluster, stack: { name } }) {
 }
 
 /**
- * "Deploy" sends exactly what was reviewed, and the server refuses it if the stack has changed since.
+ * Renders the compose editor and the review form.
+ *
+ * "Deploy" sends exactly the reviewed change, which the server rejects if the stack has changed since.
  *
  * @param {{ cluster: Cluster, name?: string, source: Source, onLoad?: (running: boolean) => void }} given without `name` for a new stack
  */
@@ -57,11 +63,11 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
     const deployed = useSignal('');
     const seen = useSignal(/** @type {{ stack: string, change: object, review: import('./Review.js').Reviewed } | null} */ (null));
     useUnsaved(isEdited.value && !deployed.value ? 'compose.yaml' : '');
-    useEffect(() => void (deployed.value && go(link('stacks', deployed.value))), [deployed.value]);
-    // The file may not be what runs, and its reader must know that before they change it.
+    useEffect(() => void (deployed.value && navigate(link('stacks', deployed.value))), [deployed.value]);
+    // Review at once: the file may differ from the running stack, and the user must see that before editing.
     useEffect(() => void (source.text && review()), []);
 
-    function edited() {
+    function onEdit() {
         const variables = new FormData(form.current ?? undefined).get('variables');
         edits.current++;
         isEdited.value = reader.current() !== first || variables !== source.variables;
@@ -91,7 +97,7 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
             } catch (refusal) {
                 if (!(refusal instanceof Refusal) || refusal.status !== 409) throw refusal;
                 await review();
-                // Otherwise the new review says that somebody else was faster.
+                // If the revision has changed, the new review already reports the concurrent deployment.
                 if (seen.value?.review.revision === revision) throw refusal;
             }
         });
@@ -103,8 +109,8 @@ function Editing({ cluster: { scope, link }, name, source, onLoad }) {
     const differs = currentReview && !isOvertaken && !edits.current && currentReview.difference !== '';
     const canDeploy = currentReview && !currentReview.problems.length;
     return html`<div class="stack-file">
-        <div class="stack-editor card"><${Editor} path="compose.yaml" text=${first} reader=${reader} onChange=${edited} onSave=${review} /></div>
-        <form ref=${form} onInput=${edited} onSubmit=${(/** @type {Event} */ event) => (event.preventDefault(), review())}>
+        <div class="stack-editor card"><${Editor} path="compose.yaml" text=${first} reader=${reader} onChange=${onEdit} onSave=${review} /></div>
+        <form ref=${form} onInput=${onEdit} onSubmit=${(/** @type {Event} */ event) => (event.preventDefault(), review())}>
             ${source.origin === 'written' && html`<p class="notice">${say('stacks.written')}</p>`}
             ${!name && html`<label class="field"><span>${say('stacks.name')}</span>
                 <input class="input" name="name" required pattern="[A-Za-z0-9][A-Za-z0-9_\\-]{0,62}" title=${say('stacks.nameRule')} autocomplete="off" autocapitalize="off" />

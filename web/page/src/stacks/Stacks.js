@@ -1,4 +1,4 @@
-// All stacks, and the page of one.
+// The list of stacks, and the page of a single stack.
 import './words.js';
 import { Missing, Page, Section } from '../dashboard/Page.js';
 import { useAnswer } from '../dashboard/answers.js';
@@ -12,9 +12,9 @@ import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
-import { attempt, tell } from '../parts/toasts.js';
+import { attempt, showToast } from '../parts/toasts.js';
 import { conditionOf } from '../picture/states.js';
-import { go } from '../route.js';
+import { navigate } from '../route.js';
 import { ask } from '../server.js';
 import { Usage, useUsageColumns } from '../usage/Usage.js';
 import { say } from '../words.js';
@@ -29,7 +29,13 @@ import { NewStack, StackFile } from './StackFile.js';
 
 const TROUBLES = 4;
 
-/** A stack is as well as its worst service. @param {Cluster} cluster @param {Stack} stack @returns {[kind: string, text: string]} */
+/**
+ * Returns the CSS class and text of a stack's status badge, which the worst service determines.
+ *
+ * @param {Cluster} cluster
+ * @param {Stack} stack
+ * @returns {[kind: string, text: string]}
+ */
 function stateOf({ isTroubled, problems }, { services }) {
     const kinds = services.map((service) => markOf(problems, service)[0]);
     const troubled = services.filter(isTroubled).length;
@@ -47,13 +53,18 @@ function StackMark({ cluster, stack }) {
 /** @param {Stack} stack */
 const urgency = ({ services }) => Math.min(...services.map(urgencyOf));
 
-/** Jobs are left out, since they end. @param {Stack} stack @param {'running' | 'wanted'} key */
+/**
+ * Counts a stack's running or desired tasks. Jobs are left out, because their tasks exit.
+ *
+ * @param {Stack} stack
+ * @param {'running' | 'wanted'} key
+ */
 const tasks = ({ services }, key) => services.reduce((sum, service) => sum + (service.mode.endsWith('job') ? 0 : service[key]), 0);
 
 /** @param {Stack} stack */
 const changedAt = ({ services }) => services.map((service) => service.updatedAt).sort().at(-1) ?? '';
 
-/** @param {{ cluster: Cluster }} given */
+/** Renders the table of stacks, the most urgent first. @param {{ cluster: Cluster }} given */
 export function Stacks({ cluster }) {
     const { picture, link, rights } = cluster;
     /** @type {Map<string, Stack>} */
@@ -101,11 +112,15 @@ async function remove({ scope, link }, name) {
     if (!(await question({ title: say('stacks.removeAsk', { name }), text: say('stacks.removeWhat'), action: say('stacks.remove'), danger: true }))) return;
     const done = await attempt(() => ask('DELETE', `${scope}/stacks/${encodeURIComponent(name)}`));
     if (!done) return;
-    tell(say(done.output.includes('Keeping data') ? 'stacks.removedKeeping' : 'stacks.removed', { name }), 'good');
-    go(link('stacks'));
+    showToast(say(done.output.includes('Keeping data') ? 'stacks.removedKeeping' : 'stacks.removed', { name }), 'good');
+    navigate(link('stacks'));
 }
 
-/** @param {{ cluster: Cluster, name: string, tab: string }} given */
+/**
+ * Renders the selected tab of a stack, or the editor for a new stack if the name is `+`.
+ *
+ * @param {{ cluster: Cluster, name: string, tab: string }} given
+ */
 export function StackPage({ cluster, name, tab }) {
     const { picture, link, rights } = cluster;
     const above = [[say('dashboard.section.stacks'), link('stacks')]];

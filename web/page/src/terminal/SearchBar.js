@@ -1,4 +1,4 @@
-// Looks for a text in what a terminal printed.
+// Searches a terminal's output.
 import { useSignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
@@ -15,7 +15,11 @@ const marks = () => ({
     activeMatchColorOverviewRuler: '#f5a800',
 });
 
-/** @param {{ search: import('@xterm/addon-search').SearchAddon, onClose: () => void }} given */
+/**
+ * Renders the search field, the number of matches, and buttons for the previous and next match.
+ *
+ * @param {{ search: import('@xterm/addon-search').SearchAddon, onClose: () => void }} given
+ */
 export function SearchBar({ search, onClose }) {
     const input = useRef(/** @type {HTMLInputElement | null} */ (null));
     const found = useSignal('');

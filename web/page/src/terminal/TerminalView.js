@@ -1,15 +1,17 @@
-// A terminal in the page: it fills its place, and lives as long as it is shown.
+// The terminal component.
 import { useSignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
 import { SearchBar } from './SearchBar.js';
 import { openShell } from './shell.js';
-import { controlled, TouchKeys } from './TouchKeys.js';
+import { toControlCharacter, TouchKeys } from './TouchKeys.js';
 
 const isTouched = matchMedia('(pointer: coarse)').matches;
 
 /**
+ * Renders a terminal that fills its container. The connection closes when the component is unmounted.
+ *
  * @param {{
  *   path: string, label: string, isWanted?: boolean,
  *   onShell?: (shell: import('./shell.js').Shell | null) => void,
@@ -25,7 +27,7 @@ export function TerminalView({ path, label, isWanted = true, onShell, ...heard }
     const isControl = useSignal(false);
     /** @param {string} text */
     function type(text) {
-        const meant = isControl.value ? controlled(text) : text;
+        const meant = isControl.value ? toControlCharacter(text) : text;
         isControl.value = false;
         (heard.onTyped ?? shell.value?.type)?.(meant);
     }

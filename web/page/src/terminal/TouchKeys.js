@@ -1,8 +1,8 @@
-// The keys that a phone's keyboard has not.
+// On-screen terminal keys that a phone's keyboard lacks.
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
 
-/** What each sends. @type {[name: string, text: string][]} */
+/** Each key's label, and the characters that the key sends. @type {[name: string, text: string][]} */
 const KEYS = [
     ['Esc', '\x1b'],
     ['Tab', '\t'],
@@ -14,10 +14,14 @@ const KEYS = [
     ['→', '\x1b[C'],
 ];
 
-/** With Ctrl held, a letter becomes its control character. @param {string} text */
-export const controlled = (text) => (/^[a-z@[\\\]^_]$/i.test(text) ? String.fromCharCode(text.toUpperCase().charCodeAt(0) & 31) : text);
+/** Returns the control character for Ctrl plus a key. Other input is returned unchanged. @param {string} text */
+export const toControlCharacter = (text) => (/^[a-z@[\\\]^_]$/i.test(text) ? String.fromCharCode(text.toUpperCase().charCodeAt(0) & 31) : text);
 
-/** @param {{ onKey: (text: string) => void, isControl: import('@preact/signals').Signal<boolean> }} given */
+/**
+ * Renders the row of extra keys. Ctrl is a toggle that applies to the next key.
+ *
+ * @param {{ onKey: (text: string) => void, isControl: import('@preact/signals').Signal<boolean> }} given
+ */
 export function TouchKeys({ onKey, isControl }) {
     return html`<div class="touch-keys" role="toolbar" aria-label=${say('terminal.keys')}>
         ${KEYS.map(

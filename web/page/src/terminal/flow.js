@@ -1,4 +1,4 @@
-// How fast the server may print: it waits when it has sent 256 KiB more than it was told were seen.
+// Flow control for terminal output: the server pauses when 256 KiB are unacknowledged.
 
 const TELL_BYTES = 1 << 16;
 const TYPING_MS = 1000;
@@ -8,14 +8,18 @@ const PAUSE_MS = 200;
 let typedIn = null;
 let typedAt = 0;
 
-/** Somebody types in a terminal: for a second, others that print much go slower, so that each key is answered at once. @param {object} terminal */
-export function typing(terminal) {
+/**
+ * Records input in a terminal. For one second, other terminals with heavy output are throttled, so that keys echo at once.
+ *
+ * @param {object} terminal
+ */
+export function recordKeystroke(terminal) {
     typedIn = terminal;
     typedAt = performance.now();
 }
 
 /**
- * Counts the bytes of one connection that were shown.
+ * Returns a callback that counts one connection's rendered bytes, and acknowledges the total through `tell` every 64 KiB.
  *
  * @param {object} terminal
  * @param {(seen: number) => void} tell

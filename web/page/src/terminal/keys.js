@@ -1,20 +1,26 @@
-// The keys that the page takes from a terminal, and copying.
-import { tell } from '../parts/toasts.js';
+// A terminal's keyboard shortcuts and clipboard access.
+import { showToast } from '../parts/toasts.js';
 import { say } from '../words.js';
 
-/** Copies the selection. @param {import('@xterm/xterm').Terminal} terminal */
+/**
+ * Copies a terminal's selection to the clipboard, or shows a toast if the browser refuses.
+ *
+ * @param {import('@xterm/xterm').Terminal} terminal
+ */
 export async function copy(terminal) {
     try {
         await navigator.clipboard.writeText(terminal.getSelection());
         terminal.clearSelection();
     } catch {
-        tell(say('terminal.notCopied'), 'bad');
+        showToast(say('terminal.notCopied'), 'bad');
     }
 }
 
 /**
- * Ctrl+C copies when something is selected, and Ctrl+V pastes unless a program has the whole screen: there it may mean
- * something else, and Ctrl+Shift+V pastes.
+ * Installs the shortcuts to copy, paste, search and leave a terminal.
+ *
+ * Ctrl+C copies if text is selected. Ctrl+V pastes, except in a full-screen program, which may use that key. Ctrl+Shift+V always
+ * pastes.
  *
  * @param {import('@xterm/xterm').Terminal} terminal
  * @param {{ onLeave?: (to: 'tab' | 'next' | 'previous') => void, onSearch?: () => void }} heard

@@ -1,4 +1,4 @@
-// A shell on the server, and the terminal that shows it.
+// Connects an xterm.js terminal to a shell on the server.
 import { effect, signal } from '@preact/signals';
 import { FitAddon } from '@xterm/addon-fit';
 import { SearchAddon } from '@xterm/addon-search';
@@ -7,7 +7,7 @@ import { WebLinksAddon } from '@xterm/addon-web-links';
 import { Terminal } from '@xterm/xterm';
 import { connect } from '../server.js';
 import { say } from '../words.js';
-import { openFlow, typing } from './flow.js';
+import { openFlow, recordKeystroke } from './flow.js';
 import { bindKeys } from './keys.js';
 import { colours, fontSize, screenReader } from './settings.js';
 
@@ -16,7 +16,7 @@ import { colours, fontSize, screenReader } from './settings.js';
 const SCROLLBACK_LINES = 10_000;
 const INTERRUPTED_MS = 500;
 
-/** What a terminal answers by itself: its state, its colours, whether it has the focus. */
+/** Matches a terminal's automatic responses: reports of status, colours and focus. */
 const ANSWER = /^\x1b(\[[?>]?[\d;]*[cnRtu]|\[\?[\d;]*\$y|\[[IO]|[\]P].*(\x07|\x1b\\))$/s;
 const ENTER = '\r';
 const INTERRUPT = '\x03';
@@ -24,8 +24,13 @@ const CLEARED = '\x1bc';
 
 const encoder = new TextEncoder();
 
-/** Until something is printed, or the time is over. @param {Terminal} terminal @param {number} mostMs */
-function printed(terminal, mostMs) {
+/**
+ * Waits until the terminal prints something or the timeout expires.
+ *
+ * @param {Terminal} terminal
+ * @param {number} mostMs
+ */
+function awaitOutput(terminal, mostMs) {
     return new Promise((next) => {
         const listening = terminal.onWriteParsed(done);
         const limit = setTimeout(done, mostMs);
@@ -38,12 +43,14 @@ function printed(terminal, mostMs) {
 }
 
 /**
+ * Creates a terminal for a remote shell. The WebSocket connects after both `fit` and `allow(true)` have been called.
+ *
  * @param {string} path of the websocket
  * @param {{
  *   onTyped?: (text: string) => void,
  *   onLeave?: (to: 'tab' | 'next' | 'previous') => void,
  *   onSearch?: () => void,
- * }} [heard] `onTyped` gets what a person typed in place of the shell, and may hand it to several
+ * }} [heard] `onTyped` intercepts keyboard input, and may forward the input to several shells
  */
 export function openShell(path, heard = {}) {
     const terminal = new Terminal({
@@ -61,17 +68,20 @@ export function openShell(path, heard = {}) {
     terminal.loadAddon(new WebLinksAddon((_, link) => open(link, '_blank', 'noopener')));
     terminal.unicode.activeVersion = '11';
 
-    /** `waiting` until the place has a size, then `open`, `lost` while it reconnects, and `ended` with the shell. */
+    /**
+     * The connection's state: `waiting` until the container has a size, then `open`, `lost` while reconnecting, and `ended` once
+     * the shell exits.
+     */
     const state = signal(/** @type {'waiting' | 'open' | 'lost' | 'ended'} */ ('waiting'));
-    /** The shell's working directory, when it tells. */
+    /** The shell's working directory, if reported by OSC 7. */
     const directory = signal('');
     const width = signal(0);
     /** @type {ReturnType<typeof connect> | undefined} */
     let connection;
     let saw = openFlow(terminal, () => {});
-    // Old output that comes again holds old questions of programs: they are not answered until somebody types.
+    // Replayed output contains old terminal queries, so automatic responses are suppressed until the user types.
     let hasTyped = false;
-    /** What was typed while there is no connection. */
+    /** Buffers input while disconnected. */
     let early = '';
     /** @type {(() => void)[]} */
     const onceOpen = [];
@@ -81,7 +91,7 @@ export function openShell(path, heard = {}) {
     /** @param {string} text */
     function type(text) {
         hasTyped = true;
-        typing(terminal);
+        recordKeystroke(terminal);
         if (state.value === 'ended') {
             if (text.includes(ENTER)) start();
             return;
@@ -89,10 +99,10 @@ export function openShell(path, heard = {}) {
         if (!connection?.send(encoder.encode(text))) early += text;
     }
 
-    /** @param {any} message */
-    function hear(message) {
+    /** Handles output, a reset or the shell's exit. @param {any} message */
+    function onMessage(message) {
         if (message instanceof Uint8Array) {
-            // Bytes of a connection that was lost count no more for the next one.
+            // Bytes of a lost connection must not be acknowledged on the next connection.
             const mine = saw;
             terminal.write(message, () => mine(message.length));
         } else if (message.reset) {
@@ -109,11 +119,11 @@ export function openShell(path, heard = {}) {
         connection?.close();
         state.value = 'lost';
         const address = () => `${path}?columns=${terminal.cols}&rows=${terminal.rows}`;
-        connection = connect(address, hear, {
+        connection = connect(address, onMessage, {
             onOpen() {
                 const mine = (saw = openFlow(terminal, (seen) => mine === saw && connection?.send({ seen })));
                 hasTyped = false;
-                // What was printed before comes again.
+                // Clear the screen, because the server replays the previous output.
                 terminal.write(CLEARED);
                 connection?.send({ columns: terminal.cols, rows: terminal.rows });
                 state.value = 'open';
@@ -157,7 +167,7 @@ export function openShell(path, heard = {}) {
         state,
         directory,
         type,
-        /** Gives it the keyboard, as soon as it is shown. On a touch screen that would cover half of it. */
+        /** Focuses the terminal once visible, except on a touch screen, where the keyboard would cover half of the terminal. */
         focus() {
             isFocusWanted = !matchMedia('(pointer: coarse)').matches;
             if (isFocusWanted) terminal.focus();
@@ -175,25 +185,30 @@ export function openShell(path, heard = {}) {
             fitting.fit();
             if (!connection && isAllowed) start();
         },
-        /** Whether there is a machine to connect to; when it comes back, its shells are new. @param {boolean} isThere */
+        /**
+         * Connects or disconnects as the machine starts or stops. A restarted machine has new shells.
+         *
+         * @param {boolean} isThere
+         */
         allow(isThere) {
             if (isThere && !isAllowed && terminal.element) start();
             if (!isThere && connection) stop();
             isAllowed = isThere;
         },
         /**
-         * Types a command and presses Enter, as soon as the shell is there. Lines are given as one, where it can.
+         * Types a command and presses Enter, once connected. Several lines are sent as one bracketed paste, if the shell supports
+         * that.
          *
          * @param {string} text
-         * @param {{ interrupt?: boolean }} [more] `interrupt`: what runs there is interrupted first
+         * @param {{ interrupt?: boolean }} [more] `interrupt`: sends Ctrl+C first
          */
         async run(text, { interrupt } = {}) {
             if (state.value === 'ended') start();
             if (state.value !== 'open') await new Promise((next) => onceOpen.push(() => next(undefined)));
             if (interrupt) {
                 type(INTERRUPT);
-                // A program may throw away what was typed ahead: its end is seen by what is printed then.
-                await printed(terminal, INTERRUPTED_MS);
+                // The interrupted program may discard typed-ahead input, so wait for output as a sign of the exit.
+                await awaitOutput(terminal, INTERRUPTED_MS);
             }
             const lines = text.trimEnd().replace(/\r?\n/g, ENTER);
             const isOne = lines.includes(ENTER) && terminal.modes.bracketedPasteMode;

@@ -1,4 +1,4 @@
-// One quantity over the last hour.
+// A line chart of one metric over the last hour.
 import { useSignal } from '@preact/signals';
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
@@ -7,6 +7,8 @@ import { runsOf, topOf } from './series.js';
 const HEIGHT = 100;
 
 /**
+ * Renders a chart with an optional limit line. The caption shows the latest value, or the value under the pointer.
+ *
  * @param {{
  *   title: string, values: (number | null)[], limit: number, limitText: string, least: number, isBinary?: boolean,
  *   format: (value: number) => string, noteOf: (at: number) => string,

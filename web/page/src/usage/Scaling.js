@@ -1,4 +1,4 @@
-// Load, count and last steps of a service that scales by load. For any other, nothing is shown.
+// The autoscaling section of a service's page.
 import './words.js';
 import { useAnswer } from '../dashboard/answers.js';
 import { Ago } from '../dashboard/formats.js';
@@ -15,13 +15,17 @@ import { Chart } from './Chart.js';
 const POINTS = 240;
 const POINT_MS = 15_000;
 
-/** @param {{ cluster: import('../dashboard/Dashboard.js').Cluster, service: ClusterService }} given */
+/**
+ * Renders the load, the replica count and the recent scaling steps. Renders nothing unless the service scales by load.
+ *
+ * @param {{ cluster: import('../dashboard/Dashboard.js').Cluster, service: ClusterService }} given
+ */
 export function Scaling({ cluster, service }) {
     /** @type {Status | undefined} */
     const status = useAnswer(`${cluster.scope}/scaling/${service.id}`, [service.updatedAt], 5_000).value;
     if (!status?.At) return null;
     const { Min, Max, Count, Measure, At, History, Steps } = status;
-    // Each point has the highest values of its time, but the last should be the present.
+    // Each point holds the peak of its interval, but the last point must show the current values.
     const points = [...History.Points.slice(1 - POINTS), { Load: History.Load, Count }];
     const valuesOf = (/** @type {'Load' | 'Count'} */ key) => [...Array(POINTS - points.length).fill(null), ...points.map((point) => point[key])];
     const format = (/** @type {number} */ value) => value.toLocaleString(language.value, { maximumFractionDigits: value < 10 ? 2 : 0 });

@@ -1,4 +1,4 @@
-// Processor and memory in use. Only Panal's nodes measure them; with other managers nothing is shown.
+// CPU and memory usage. Only Panal's nodes measure usage, so nothing is shown for other engines.
 import './words.js';
 import { useAnswer } from '../dashboard/answers.js';
 import { size } from '../dashboard/formats.js';
@@ -36,12 +36,12 @@ function useMeasured({ scope }, { kind, id = '' }) {
 }
 
 /**
- * Two columns for a table, with what its rows use now; none while that is unknown.
+ * Returns table columns for the current CPU and memory usage, or no columns while the usage is unknown.
  *
  * @template T
  * @param {Cluster} cluster
  * @param {'Nodes' | 'Services'} kind
- * @param {(row: T) => string[]} idsOf whose use is added up
+ * @param {(row: T) => string[]} idsOf returns the ids whose usage is added up for a row
  * @returns {import('../dashboard/Table.js').Column<T>[]}
  */
 export function useUsageColumns(cluster, kind, idsOf) {
@@ -65,7 +65,11 @@ function silentText(silent) {
     return say('usage.silent', { names: names.join(', ') + (silent.length > NAMED ? ` (+${silent.length - NAMED})` : '') });
 }
 
-/** Charts of the last hour. @param {{ cluster: Cluster, of: Subject }} given */
+/**
+ * Renders the last hour's CPU and memory charts of a cluster, node, service or stack. A node also gets pressure charts.
+ *
+ * @param {{ cluster: Cluster, of: Subject }} given
+ */
 export function Usage({ cluster, of }) {
     const { measured, failure } = useMeasured(cluster, of);
     if (!measured) return null;

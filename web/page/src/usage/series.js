@@ -1,7 +1,7 @@
-// The geometry of a chart. It knows no browser.
+// Computes a chart's geometry, without browser APIs.
 
 /**
- * The runs of values between gaps.
+ * Splits a series at null values into contiguous runs of index and value.
  *
  * @param {(number | null)[]} values
  * @returns {[at: number, value: number][][]}
@@ -18,11 +18,12 @@ export function runsOf(values) {
 }
 
 /**
- * The value at a chart's top. A limit is drawn unless it would press the curve flat.
+ * Returns the maximum of a chart's y-axis: the limit, unless the peak exceeds the limit or the curve would look flat; otherwise a
+ * round value above the peak.
  *
  * @param {number} peak
  * @param {number} limit zero for none
- * @param {number} least so that noise does not look like load
+ * @param {number} least the smallest round maximum, so that noise does not look like load
  * @param {boolean} isBinary whether round values are powers of two
  */
 export function topOf(peak, limit, least, isBinary) {

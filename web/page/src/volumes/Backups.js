@@ -1,4 +1,4 @@
-// The backups of a volume: when they are made, how the last one went, and the snapshots that the repository has.
+// The backup section of a volume's page: schedule, latest results and the repository's snapshots.
 import { useAnswer } from '../dashboard/answers.js';
 import { Ago, size } from '../dashboard/formats.js';
 import { Answered, Facts, Section } from '../dashboard/Page.js';
@@ -15,10 +15,18 @@ import { say } from '../words.js';
 /** @typedef {{ cluster: import('../dashboard/Dashboard.js').Cluster, volume: import('./states.js').Volume }} Given */
 /** @typedef {{ ID: string, Time: string, Hostname: string, Method: string, SizeBytes?: number }} Snapshot */
 
-/** @param {import('./states.js').Outcome | null} outcome */
+/**
+ * Renders the time and result of a backup, check or move, if there was any.
+ *
+ * @param {import('./states.js').Outcome | null} outcome
+ */
 export const outcomeOf = (outcome) => outcome && html`<${Ago} at=${outcome.at} />, ${say('volumes.result.' + outcome.result)}`;
 
-/** Each question runs restic, so it is asked only after a backup. @param {Given} given */
+/**
+ * Renders the repository's snapshots. Each request runs restic, so the list is refetched only after a backup or a move.
+ *
+ * @param {Given} given
+ */
 function Snapshots({ cluster, volume }) {
     const response = useAnswer(`${engineOf(cluster.scope)}/panal/volumes/${volume.name}/snapshots`, [volume.backups.last?.at, volume.node]);
     /** @param {Snapshot} snapshot */
@@ -42,7 +50,7 @@ function Snapshots({ cluster, volume }) {
     return html`<${Section} title=${say('volumes.snapshots')}><${Answered} answer=${response}>${table}<//><//>`;
 }
 
-/** @param {Given} given */
+/** Renders a volume's backup settings and results, and for an administrator also the snapshots. @param {Given} given */
 export function Backups({ cluster, volume }) {
     const { repository, schedule, keep, nextAt, last, lastGood, lastCheck, lastGoodCheck } = volume.backups;
     if (!repository && !schedule && !last) {

@@ -1,4 +1,4 @@
-// One volume: where it is, who uses it, its moves and its backups.
+// The page of a volume: node, services, moves and backups.
 import { Ago, size } from '../dashboard/formats.js';
 import { Answered, Facts, Missing, Page } from '../dashboard/Page.js';
 import { byName } from '../dashboard/Table.js';
@@ -11,8 +11,8 @@ import { reasonOf } from '../picture/reasons.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
 import { Backups, outcomeOf } from './Backups.js';
-import { toldTroubles, useVolumes } from './troubles.js';
-import { instancesOf, mounting, nodeLink, serviceLinks, standbyOf, VolumeMark, VolumeTable } from './Volumes.js';
+import { describeTroubles, useVolumes } from './troubles.js';
+import { instancesOf, findMountingServices, nodeLink, serviceLinks, standbyOf, VolumeMark, VolumeTable } from './Volumes.js';
 
 /** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
 /** @typedef {import('./states.js').Volume} Volume */
@@ -55,14 +55,18 @@ function Pinned({ cluster, volume }) {
     ];
     const phase = current && say('volumes.phase.' + (['copying', 'stopping'].includes(current.phase) ? current.phase : 'finishing'));
     const amount = current?.total ? ' ' + say('dashboard.someOf', { some: size(Math.min(current.done, current.total)), all: size(current.total) }) : '';
-    return html`${toldTroubles(cluster, volume).map(({ key, kind, text }) => html`<p key=${key} class=${'notice ' + kind}>${text}</p>`)}
+    return html`${describeTroubles(cluster, volume).map(({ key, kind, text }) => html`<p key=${key} class=${'notice ' + kind}>${text}</p>`)}
         ${volume.notice && html`<p class="notice warn">${reasonOf(volume.notice)}</p>`}
         ${current && html`<p class="notice busy" role="status">${say('volumes.under.' + current.kind, { node: current.hostname })} ${phase}${amount}</p>`}
         <${Facts} of=${facts} />
         <${Backups} cluster=${cluster} volume=${volume} />`;
 }
 
-/** @param {{ cluster: Cluster, name: string }} given */
+/**
+ * Renders a pinned volume's details, the instances of a templated name, or the services that mount an unpinned volume.
+ *
+ * @param {{ cluster: Cluster, name: string }} given
+ */
 export function VolumePage({ cluster, name }) {
     const response = useVolumes(cluster, 2000);
     const volume = response.value?.volumes.find((candidate) => candidate.name === name);
@@ -71,7 +75,7 @@ export function VolumePage({ cluster, name }) {
         if (volume) return html`<${Pinned} cluster=${cluster} volume=${volume} />`;
         const instances = instancesOf(cluster.picture, name, volumes);
         if (instances.length) return html`<${VolumeTable} cluster=${cluster} volumes=${instances} />`;
-        const users = mounting(cluster.picture, name).map((service) => service.name);
+        const users = findMountingServices(cluster.picture, name).map((service) => service.name);
         if (!users.length) return html`<${Missing} text=${say('volumes.unknown', { name })} />`;
         return html`<p class="notice">${say('volumes.notPinned')}</p><${Facts} of=${[[say('volumes.usedBy'), serviceLinks(cluster, users)]]} />`;
     }

@@ -1,4 +1,4 @@
-// All volumes that are pinned to a node, and the others that services mount.
+// The list of volumes: pinned volumes, and the other volumes that services mount.
 import { Ago, size } from '../dashboard/formats.js';
 import { Answered, Missing, Page, Section } from '../dashboard/Page.js';
 import { byName, Table } from '../dashboard/Table.js';
@@ -10,37 +10,67 @@ import { useVolumes } from './troubles.js';
 /** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
 /** @typedef {import('./states.js').Volume} Volume */
 
-/** @param {{ volume: Volume }} given */
+/** Renders a pinned volume's status badge. @param {{ volume: Volume }} given */
 export function VolumeMark({ volume }) {
     const [kind, key] = stateOf(volume);
     return html`<span class=${'mark ' + kind}>${say('volumes.state.' + key)}</span>`;
 }
 
-/** @param {Cluster} cluster @param {string[]} names */
+/**
+ * Renders links to the named services, or "unused" for an empty list.
+ *
+ * @param {Cluster} cluster
+ * @param {string[]} names
+ */
 export const serviceLinks = (cluster, names) =>
     names.length ? html`<span class="several">${names.map((name) => html`<a href=${cluster.link('services', name)}>${name}</a>`)}</span>` : html`<span class="soft">${say('volumes.unused')}</span>`;
 
-/** @param {Cluster} cluster @param {{ node: string, hostname: string }} place */
+/**
+ * Renders a host name, as a link if the node is still in the swarm.
+ *
+ * @param {Cluster} cluster
+ * @param {{ node: string, hostname: string }} place
+ */
 export const nodeLink = (cluster, { node, hostname }) => (cluster.picture.nodes.has(node) ? html`<a href=${cluster.link('nodes', node)}>${hostname}</a>` : hostname);
 
-/** Its node and its age. @param {Cluster} cluster @param {Volume} volume */
+/**
+ * Renders the node and the age of a volume's standby replica, if there is any.
+ *
+ * @param {Cluster} cluster
+ * @param {Volume} volume
+ */
 export const standbyOf = (cluster, { standby }) =>
     standby && html`<span class="several">${nodeLink(cluster, standby)} ${standby.copiedAt ? html`<${Ago} at=${standby.copiedAt} />` : html`<span class="soft">${say('volumes.noCopy')}</span>`}</span>`;
 
 /** @param {Cluster} cluster @param {string} name */
 const volumeLink = (cluster, name) => html`<a class="name" href=${cluster.link('volumes', name)}>${name}</a>`;
 
-/** @param {Picture} picture @param {string} name as the services write it */
-export const mounting = (picture, name) => [...picture.services.values()].filter((service) => service.volumes.includes(name));
+/**
+ * Returns the services that mount a volume.
+ *
+ * @param {Picture} picture
+ * @param {string} name the name in the services' specs, with any placeholders
+ */
+export const findMountingServices = (picture, name) => [...picture.services.values()].filter((service) => service.volumes.includes(name));
 
-/** The pinned volumes that a name with placeholders stands for. @param {Picture} picture @param {string} name @param {Volume[]} volumes */
+/**
+ * Returns the pinned volumes that match a name, which may contain placeholders such as `{{.Task.Slot}}`.
+ *
+ * @param {Picture} picture
+ * @param {string} name
+ * @param {Volume[]} volumes
+ */
 export function instancesOf(picture, name, volumes) {
     if (!name.includes('{{')) return volumes.filter((volume) => volume.name === name);
-    const users = mounting(picture, name).map((service) => service.name);
+    const users = findMountingServices(picture, name).map((service) => service.name);
     return volumes.filter((volume) => volume.name.startsWith(name.split('{{')[0]) && volume.services.some((user) => users.includes(user)));
 }
 
-/** @param {{ cluster: Cluster, volumes: Volume[], searchable?: boolean }} given */
+/**
+ * Renders a table of pinned volumes, sorted by their number of problems.
+ *
+ * @param {{ cluster: Cluster, volumes: Volume[], searchable?: boolean }} given
+ */
 export function VolumeTable({ cluster, volumes, searchable }) {
     const troubles = (/** @type {Volume} */ volume) => troublesOf(volume, cluster.picture, Date.now());
     /** @param {Volume} volume */
@@ -67,7 +97,7 @@ export function VolumeTable({ cluster, volumes, searchable }) {
     return html`<${Table} label=${say('dashboard.section.volumes')} rows=${rows} columns=${columns} keyOf=${(/** @type {Volume} */ volume) => volume.name} empty=${say('volumes.none')} searchable=${searchable} />`;
 }
 
-/** @param {{ cluster: Cluster }} given */
+/** Renders the page that lists pinned and unpinned volumes. @param {{ cluster: Cluster }} given */
 export function Volumes({ cluster }) {
     const { picture } = cluster;
     const response = useVolumes(cluster, 5000);
@@ -75,7 +105,7 @@ export function Volumes({ cluster }) {
     function lists({ pins, volumes }) {
         const named = new Set([...picture.services.values()].flatMap((service) => service.volumes));
         const others = [...named].filter((name) => name && !instancesOf(picture, name, volumes).length).sort();
-        const users = (/** @type {string} */ name) => mounting(picture, name).map((service) => service.name);
+        const users = (/** @type {string} */ name) => findMountingServices(picture, name).map((service) => service.name);
         /** @type {import('../dashboard/Table.js').Column<string>[]} */
         const columns = [
             { label: say('picture.name'), value: (name) => name, cell: (name) => volumeLink(cluster, name) },

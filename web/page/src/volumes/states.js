@@ -1,4 +1,4 @@
-// What a pinned volume's state means. The keys are those of words.js.
+// Classifies a pinned volume's state and problems. The returned keys select texts in words.js.
 
 /** @typedef {{ at: string, result: 'good' | 'failed' | 'cancelled', text: string }} Outcome */
 /**
@@ -11,13 +11,18 @@
  */
 /** @typedef {{ what: string, kind: 'bad' | 'warn', reason: string }} Trouble */
 
-/** As in `panal doctor`: a backup may take an hour, and a failed move is told for a day. */
+/** As in `panal doctor`: a backup may take an hour, and a failed move is reported for a day. */
 const BACKUP_TIMEOUT_MS = 3_600_000;
 const REMEMBERED_MS = 86_400_000;
 
 const LOST = ['down', 'node removed', 'missing'];
 
-/** @param {Volume} volume @returns {[kind: string, key: string]} */
+/**
+ * Returns the CSS class and the translation key of a volume's status badge.
+ *
+ * @param {Volume} volume
+ * @returns {[kind: string, key: string]}
+ */
 export function stateOf({ state, moves, backups }) {
     if (moves.current) return ['busy', moves.current.kind];
     if (state === 'ready' && !backups.isRunning && backups.lastCheck?.result === 'failed') return ['warn', 'unproven'];
@@ -25,7 +30,14 @@ export function stateOf({ state, moves, backups }) {
     return [LOST.includes(state) ? 'bad' : state === 'not ready' ? 'warn' : 'busy', state];
 }
 
-/** @param {Volume} volume @param {Picture} picture @param {number} now @returns {Trouble[]} the worst first */
+/**
+ * Lists the problems of a volume's node, standby, backups and moves.
+ *
+ * @param {Volume} volume
+ * @param {Picture} picture
+ * @param {number} now
+ * @returns {Trouble[]} the worst first
+ */
 export function troublesOf({ state, node, moves, backups, standby }, picture, now) {
     const isLate = standby && Date.parse(standby.copiedAt) + 1000 * (standby.intervalSeconds + Math.max(standby.intervalSeconds, 30)) < now;
     /** @type {[holds: unknown, what: string, kind: Trouble['kind'], reason?: string][]} */
