@@ -44,7 +44,7 @@ def shaded_by_ratis(jar):
 
 
 def inside_jars(jars):
-    """Ratis, for example, has its own Netty under other names. Most libraries leave their pom.properties."""
+    """Finds the libraries shaded into these jars, such as Netty in Ratis. Most libraries leave their pom.properties."""
     for path in jars:
         with zipfile.ZipFile(path) as jar:
             poms = [settings(jar.read(name).decode()) for name in jar.namelist() if re.fullmatch(r"META-INF/maven/.*/pom\.properties", name)]
@@ -54,7 +54,7 @@ def inside_jars(jars):
 
 
 def of_page(built):
-    """The page's build lists what it has bundled. `npm sbom` would add the bundler, and Debian's npm lacks it."""
+    """Reads the libraries that the page's build has bundled. `npm sbom` would add the bundler, and Debian's npm lacks that command."""
     found = re.findall(r"^={80}\n(\S+) (\S+) \((.*)\)$", (built / "page/licences.txt").read_text(), re.M)
     if not found:
         sys.exit(f"bill: {built}/page/licences.txt names no library: has web/page/build.mjs changed its form?")
@@ -85,7 +85,7 @@ def main(built, archives):
             known.add(component["purl"].partition("?")[0])
             components.append(component)
             needs.append(component["bom-ref"])
-    # They can name the mirrors of the host that builds.
+    # External references can reveal the build host's mirrors.
     for component in [program, *components]:
         component.pop("externalReferences", None)
     print(json.dumps(bill, indent=1))

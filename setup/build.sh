@@ -6,9 +6,9 @@ load host.sh
 load compile.sh
 load caches.sh
 
-# One build at a time; the lock is file 9.
+# Takes the build lock on file descriptor 9, so that only one build runs at a time.
 lock() {
-    # A shell ends at once if exec cannot open a file, so check this first.
+    # A shell exits at once if exec cannot open a file, so check the file first.
     { mkdir -p "$tree/program/target" && true >>"$tree/program/target/build.lock"; } 2>/dev/null \
         || fail "cannot write to $tree/program/target: build as its owner or root, or in a copy of the source tree"
     exec 9>"$tree/program/target/build.lock"
@@ -60,7 +60,7 @@ remove_unused() {
             panal-before) path=$target/panal/ ;;
             *) path=$old/ ;;
         esac
-        # Running commands and machines have the path without links in their command lines.
+        # The command lines of running commands and machines contain the path with symlinks resolved.
         # shellcheck disable=SC2062 # these are files, and the pattern comes from the input
         echo "$path" | grep -q -s -a -F -f - /proc/[0-9]*/cmdline || rm -rf "$old"
     done
@@ -107,7 +107,7 @@ has_page_changed() {
     [ ! -e "$page/index.html" ] || [ -n "$(find "$sources" -name node_modules -prune -o -newer "$page/index.html" -type f -print -quit)" ]
 }
 
-# pack package|release|play-image OPTIONS...
+# pack package|release|play-image OPTIONS...: builds the program and the page, then runs the matching packaging script.
 pack() {
     command=${1#play-} directory='' architecture='' runtime=''
     shift

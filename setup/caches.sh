@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # the launcher sets these variables
-# Makes the class caches of the program in $dist. Sourced by the launcher, whose Java, flags and class paths they must have.
+# Creates the class caches of the program in $dist. Sourced by the launcher, because a cache must match the launcher's Java, flags and
+# class paths.
 
 # Creates a cache of loaded and linked classes. Arguments: the cache's file, then the command that writes FILE.new.
 make_cache() {
@@ -14,8 +15,8 @@ make_cache() {
     fi
 }
 
-# learn FILE: java's options to write its classes to FILE.new. A cache NAME.jsa is based on another one and contains only the
-# additional classes. This halves the disk space, and all processes share the memory of the first one.
+# learn FILE: sets $learns to the JVM option that dumps the loaded classes to FILE.new. A cache NAME.jsa contains only the classes that
+# its base cache lacks. This halves the disk space, and all processes share the memory of the base cache.
 learn() {
     case $1 in
         *.aot) learns=-XX:AOTCacheOutput=$dist/$1.new ;;
@@ -23,7 +24,7 @@ learn() {
     esac
 }
 
-# command_cache FILE BELOW ARGUMENTS: runs the commands in the process that writes the cache.
+# command_cache FILE BASE ARGUMENTS: creates a cache by a training run of the commands, in the process that writes the cache.
 # shellcheck disable=SC2086
 command_cache() {
     learn "$1"
@@ -31,8 +32,8 @@ command_cache() {
         io.panal.program.CommandRehearsal ${3:-}
 }
 
-# daemon_cache FILE BELOW ROLE: runs a daemon, which another process uses. The daemon changes its host's network, so it runs
-# in its own network namespace, which needs root.
+# daemon_cache FILE BASE ROLE: creates a cache by a training run of a daemon, which another process drives. The daemon changes the
+# host's network, so it runs in its own network namespace, which needs root.
 # shellcheck disable=SC2086
 daemon_cache() {
     learn "$1"
@@ -50,8 +51,8 @@ daemon_caches() {
     fi
 }
 
-# The daemons take longest, and mostly one core. Meanwhile the commands learn, and then the main class $meanwhile runs, if one is set.
-# Unlike a job in the background, a pipe leaves nothing running after Ctrl-C.
+# Creates all caches. The daemons' training takes longest and uses mostly one core, so the commands' training runs in parallel, followed
+# by the main class $meanwhile, if set. Unlike a background job, a pipe leaves nothing running after Ctrl-C.
 make_caches() {
     true >"$dist/cache.log"
     daemon_caches | {

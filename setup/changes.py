@@ -5,12 +5,12 @@ import re
 import subprocess
 
 TREE = pathlib.Path(__file__).resolve().parent.parent
-# A fresh clone does not know which commits were pushed together.
+# The period in which commits count as new. A fresh clone has no record of which commits were pushed together.
 RECENT_SECONDS = 4 * 3600
 
 
 def git(*words):
-    """Under sudo, the tree belongs to another user."""
+    """Returns git's stdout, or "" on failure. Sets safe.directory, because under sudo the tree belongs to another user."""
     try:
         done = subprocess.run(["git", "-c", f"safe.directory={TREE}", "-c", "core.quotePath=false", "--no-optional-locks", *words],
                               cwd=TREE, capture_output=True, text=True, errors="replace")
@@ -20,7 +20,7 @@ def git(*words):
 
 
 def newest_files():
-    """Lists of paths, the newest first: the uncommitted ones, then those of each new commit.
+    """Returns lists of changed paths, newest first: the uncommitted paths, then the paths of each new commit.
 
     A commit is new if the origin's main branch lacks it. Without such commits, it is new if it is at most four hours older than the last.
     """
@@ -33,17 +33,17 @@ def newest_files():
 
 
 def place(path):
-    """The path as ARCHITECTURE.md names packages: core/src/main/java/io/panal/core/route/Route.java is in core/route."""
+    """Shortens a path as ARCHITECTURE.md names packages: core/src/main/java/io/panal/core/route/Route.java is in core/route."""
     return re.sub(r"/src/main/\w+/io/panal/\w+", "", path)
 
 
 def shuffled(items):
-    """In an order that the last commit decides."""
+    """Returns the items in a random order, seeded by the last commit's id."""
     return random.Random(git("rev-parse", "HEAD")).sample(items, len(items))
 
 
 def rotated(names):
-    """Another name comes first with each commit. A shallow clone cannot count commits, so it takes the last one's id."""
+    """Rotates the names by the number of commits, so that each name gets to be first. A shallow clone uses the last commit's id."""
     is_shallow = git("rev-parse", "--is-shallow-repository").strip() == "true"
     turn = int(git("rev-parse", "HEAD"), 16) if is_shallow else int(git("rev-list", "--count", "HEAD") or 0)
     first = turn % max(len(names), 1)

@@ -8,7 +8,7 @@ here=$(dirname "$(readlink -f "$0")")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/panal-client/lib"
-# The launcher knows which libraries the commands use.
+# Copy the jars that the launcher lists in the class path of the commands.
 for jar in $(grep '^ *cli_path=' "$1/panal" | grep -o '[a-z0-9-]*\.jar'); do
     cp "$1/lib/$jar" "$work/panal-client/lib/"
 done

@@ -2,8 +2,8 @@
 # Runs Maven for the launcher and for ./test, so that neither compiles what the other has compiled. Sourced after host.sh;
 # its functions run in the root of the source tree.
 
-# panal_sources PATH...: a checksum of the names, sizes and times of these sources and of the build's settings. It includes
-# the tree's place, because a build contains absolute paths.
+# panal_sources PATH...: prints a checksum of the names, sizes and modification times of these sources and of the build's settings. The
+# checksum includes the tree's path, because a build contains absolute paths.
 panal_sources() {
     { pwd -P; find pom.xml .mvn ./*/pom.xml ./*/*/pom.xml protocols/*/src "$@" -type f -printf '%p %s %T@\n' 2>/dev/null || :; } | sort | cksum
 }
@@ -15,7 +15,7 @@ panal_compile() (
         panal_fail "cannot write to $PWD/target: build as its owner or root, or in a copy of the source tree"
     exec 8>target/compile.lock
     ! command -v flock >/dev/null 2>&1 || flock -n 8 || { panal_say "waiting for another build in this tree ..."; flock 8; }
-    # Before Maven runs, so that the next call sees what changes meanwhile.
+    # Compute the checksums before Maven runs, so that the next call detects edits made during the build.
     main=$(panal_sources ./*/src/main)
     all=$(panal_sources ./*/src)
     if [ "$main" = "$(cat target/compiled-program 2>/dev/null)" ] && [ -s program/target/jars/panal-program.jar ]; then
@@ -35,15 +35,16 @@ panal_compile() (
     echo "$main" >target/compiled-program
 )
 
-# panal_compile_and_install program|tests COMMAND:PACKAGE...: does both at once, because apt leaves the processors mostly idle.
-# Unlike a job in the background, both sides of a pipe get Ctrl-C. The pipe loses apt's status, so the packages are looked for again.
+# panal_compile_and_install program|tests COMMAND:PACKAGE...: compiles and installs in parallel, because apt leaves the CPUs mostly
+# idle. Unlike a background job, both sides of a pipe get Ctrl-C. The pipe loses apt's status, so the packages are checked again.
 panal_compile_and_install() {
     wanted=$1
     shift
     panal_needs "$@" | panal_compile "$wanted" && panal_needs "$@"
 }
 
-# Maven compiles unchanged tests again only if the same run has compiled main code, so it would miss the launcher's builds.
+# Removes stale test classes. Maven recompiles unchanged tests only if the same run has compiled main code, and so would miss the
+# launcher's builds.
 panal_drop_stale_tests() {
     for compiled in ./*/target/test-classes; do
         classes=${compiled%/*}/classes

@@ -1,6 +1,6 @@
 #!/bin/sh
-# docker-buildx.sh DIR: the docker client with its buildx plugin, out of Debian's packages, unpacked once, linked under DIR and not installed. Debian 12 has
-# no buildx: it comes from the release after it. Prints nothing when it is there.
+# docker-buildx.sh DIR: unpacks the docker client and its buildx plugin from Debian's packages once, and links both under DIR without
+# installing. Debian 12 has no buildx, so the next release provides the plugin. Prints nothing if both are present.
 #
 #   DOCKER_CONFIG=DIR/config DIR/usr/bin/docker buildx version
 set -eu

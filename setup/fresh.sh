@@ -43,8 +43,8 @@ place=$(cd "$1" && pwd)
 shift
 name=fresh-$(printf %s "$place" | cksum | cut -d ' ' -f 1 | xargs printf %08x)
 root=$place/root
-# Two addresses between this host and the fresh one; FRESH_NETWORK names others where these are taken. Several fresh hosts
-# reach each other by theirs.
+# The prefix of the two addresses that link this host and the fresh host. Set FRESH_NETWORK if the default is taken. Several fresh hosts
+# reach each other by these addresses.
 net=${FRESH_NETWORK:-10.107.$((0x$(printf %s "$name" | tail -c 2) % 250)).}
 
 clear_kernel() {
@@ -79,16 +79,16 @@ if [ ! -e "$place/made" ]; then
         fail "debootstrap failed: see $place/debootstrap.log"
     mkdir -p "$root/usr/lib/jvm" "$root/root/panal"
     if [ -n "$lend" ]; then
-        # With the certificates it trusts, which it may keep in /etc.
+        # Copy the JDK with its trust store, which may be a symlink into /etc.
         cp -a "$jdk" "$root/usr/lib/jvm/jdk-25"
         cp -L --remove-destination "$jdk/lib/security/cacerts" "$root/usr/lib/jvm/jdk-25/lib/security/cacerts"
     fi
-    # The authorities that this host's administrator has added, such as a proxy's, for npm and for the JDK that it installs.
+    # Copy the CAs that this host's administrator has added, such as a proxy's, for npm and for the JDK that the fresh host installs.
     if [ -d /usr/local/share/ca-certificates ] && [ -z "$boot" ]; then
         cp -RL /usr/local/share/ca-certificates "$root/usr/local/share/"
         [ ! -x "$root/usr/sbin/update-ca-certificates" ] || chroot "$root" /usr/sbin/update-ca-certificates --hooksdir /none >/dev/null
     fi
-    # This host's own settings may say where Maven's packages are.
+    # This host's Maven settings may name a mirror.
     [ ! -e "$HOME/.m2/settings.xml" ] || { mkdir -p "$root/root/.m2"; cp "$HOME/.m2/settings.xml" "$root/root/.m2/"; }
     git clone -q --no-hardlinks "$tree" "$root/root/panal"
     touch "$place/made"
@@ -114,7 +114,7 @@ table ip $(echo "$name" | tr - _) {
 RULES
 [ "$(cat /proc/sys/net/ipv4/ip_forward)" = 1 ] || echo 1 >/proc/sys/net/ipv4/ip_forward
 
-# Its cgroups are one group of this host's, seen as if they were all there is.
+# One cgroup of this host becomes the root cgroup of the fresh host.
 for hierarchy in /sys/fs/cgroup /sys/fs/cgroup/*; do
     [ -e "$hierarchy/cgroup.procs" ] && [ ! -L "$hierarchy" ] || continue
     mkdir -p "$hierarchy/$name" 2>/dev/null || continue
@@ -136,7 +136,7 @@ ENTER
 cat >"$place/inside" <<INSIDE
 set -e
 hostname fresh
-# As Debian installs it: a host finds its own name.
+# As after a Debian installation, the host can resolve its own name.
 grep -q fresh "$root/etc/hosts" 2>/dev/null || printf "127.0.0.1 localhost\\n127.0.1.1 fresh\\n" >"$root/etc/hosts"
 root=$root
 mount --bind "\$root" "\$root"
@@ -144,7 +144,7 @@ mount -t proc proc "\$root/proc"
 mount -t sysfs sysfs "\$root/sys"
 if [ -z "$boot" ]; then mount --rbind /dev "\$root/dev"
 else
-    # systemd gives devices other owners and modes: those are its own.
+    # systemd changes the owners and modes of devices, so the fresh host gets copies.
     mount -t tmpfs -o mode=755 tmpfs "\$root/dev"
     for device in null zero full random urandom tty fuse net/tun; do
         [ ! -e "/dev/\$device" ] || { mkdir -p "\$(dirname "\$root/dev/\$device")"; cp -a "/dev/\$device" "\$root/dev/\$device"; }
@@ -170,7 +170,7 @@ else
         else mount -t cgroup -o "\$options" cgroup "\$there"; fi
     done
 fi
-# The shell stays, as the first process: somebody has to collect orphans.
+# The shell stays as PID 1, to reap orphaned processes.
 cd "\$root"
 mkdir -p .before
 pivot_root . .before
@@ -185,7 +185,7 @@ if [ -z "$boot" ]; then /bin/sh "$place/enter" "$@" || status=$?
 else
     /bin/sh "$place/enter" 2>/dev/null &
     outer=$!
-    # The first process of its own is the outer one's child, once that has become unshare.
+    # The fresh host's PID 1 is the child of the outer process, once the outer process has executed unshare.
     inner=
     until [ -n "$inner" ] && [ "$(cat "/proc/$inner/comm" 2>/dev/null)" = systemd ]; do
         kill -0 "$outer" 2>/dev/null || fail "it did not boot"
@@ -197,7 +197,7 @@ else
         nsenter --target "$inner" --all env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root \
             TERM="${TERM:-dumb}" ${FRESH_ENVIRONMENT:-} "$@"
     }
-    # Degraded is good enough: a unit that wants hardware failed.
+    # Accept the state "degraded", which a unit causes that needs hardware.
     until case $(within systemctl is-system-running 2>/dev/null) in running | degraded) true ;; *) false ;; esac; do
         [ -d "/proc/$inner" ] && [ $(($(date +%s) - began)) -lt 120 ] || fail "it did not boot"
         sleep 0.1

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# What the two commands, `./panal lab` and `./test`, do to a host before anything of Panal runs. Sourced by both.
-# Says what it installs; installs nothing that is there.
+# Prepares a host before Panal runs. Sourced by `./panal lab` and `./test`. Installs only missing packages, and reports each
+# installation.
 
 # Commands that Panal needs on a host, each with the Debian package that brings it.
 # shellcheck disable=SC2034 # for the scripts that source this one
@@ -11,11 +11,11 @@ PANAL_JDK=openjdk-25-jdk-headless
 PANAL_TEMURIN_VERSION=25.0.3 PANAL_TEMURIN_BUILD=9
 PANAL_TEMURIN_X64=69264a7a211bf5029830d07bc3370f879769d62ebc5b5488e90c9343a2da0e1f
 PANAL_TEMURIN_AARCH64=3e4287cb98870ba824ed698854bdc27cff984254caf66dd12cc291e7bfdde26b
-# The playground looks here.
+# The directory in which the playground expects the tools for its machines.
 PANAL_MACHINE_TOOLS=/var/cache/panal/machine-tools
 
-# Java names files in the locale's letters, and has plain ASCII where the one that is named was never generated, as after
-# ssh from elsewhere: names such as año.txt need UTF-8.
+# Java encodes file names by the locale, and falls back to ASCII if the named locale was never generated, as after ssh from another
+# host. Names such as año.txt need UTF-8.
 LC_ALL=C.UTF-8
 export LC_ALL
 
@@ -23,7 +23,7 @@ panal_say() { printf 'panal: %s\n' "$*" >&2; }
 
 panal_fail() { panal_say "$*"; exit 1; }
 
-# Sets JAVA_HOME to a JDK 25, if there is one where the launcher looks too.
+# Sets JAVA_HOME to a JDK 25, if one exists in the directories that the launcher also searches.
 panal_find_jdk() {
     for jdk in "${JAVA_HOME:-}" /usr/lib/jvm/*25* /usr/lib/jvm/* /opt/*25* /opt/java/* "${HOME:-/root}"/.sdkman/candidates/java/25* \
         /home/"${SUDO_USER:-root}"/.sdkman/candidates/java/25* "$(readlink -f "$(command -v javac)" | sed 's,/bin/javac$,,')"; do
@@ -37,7 +37,7 @@ panal_find_jdk() {
 
 panal_offers_jdk() { apt-cache policy "$PANAL_JDK" 2>/dev/null | grep -q 'Candidate: [0-9]'; }
 
-# A JDK 25 as JAVA_HOME. If there is none, root gets the distribution's, or else Eclipse Temurin.
+# Sets JAVA_HOME to a JDK 25. If there is none and the user is root, installs the distribution's JDK, or else Eclipse Temurin.
 panal_jdk() {
     panal_find_jdk && return 0
     [ "$(id -u)" -eq 0 ] || panal_no_jdk
@@ -49,7 +49,7 @@ panal_jdk() {
     panal_find_jdk || panal_no_jdk
 }
 
-# Fetches Temurin into /usr/lib/jvm, where it appears whole and verified, or not at all.
+# Downloads Temurin, verifies the checksum, and installs the JDK atomically into /usr/lib/jvm.
 # PANAL_JDK_URL names a mirror's copy of the archive; another archive also needs PANAL_JDK_SHA256.
 panal_fetch_jdk() (
     case $(uname -m) in
@@ -101,12 +101,12 @@ LINES
     exit 1
 }
 
-# apt-get without starting the services of the packages: Panal runs its own containerd, under its own directories.
+# Installs packages without starting their services: Panal runs its own containerd, under its own directories.
 panal_install() {
     policy=/usr/sbin/policy-rc.d
     made=
     if [ ! -e "$policy" ]; then
-        # Left behind, it would keep every later package from starting its service.
+        # A leftover policy file would keep every later package from starting its service.
         trap 'rm -f "$policy" /tmp/panal-apt.$$; exit 130' INT TERM HUP
         printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod 755 "$policy" && made=yes
     fi
@@ -163,7 +163,7 @@ panal_private_apt() (
 )
 
 # panal_unpack_newer DIR PACKAGE...: unpacks packages of Debian 13 under DIR, from this host's mirror; installs nothing.
-# NAME:ARCHITECTURE names a package for another processor.
+# NAME:ARCHITECTURE names a package for another CPU architecture.
 panal_unpack_newer() (
     dir=$1
     shift
@@ -204,8 +204,8 @@ panal_unpack() (
     for package in ./*.deb; do dpkg -x "$package" . && rm "$package" || exit 1; done
 )
 
-# The programs that lessons use in the playground's machines, whatever the host has. Each machine copies the directory `machine`
-# over its root when it starts. Without them the playground still works, so a failure is only reported.
+# Unpacks the programs that lessons use in the playground's machines, even if the host lacks them. Each machine copies the directory
+# `machine` over its root at startup. The playground works without these programs, so a failure is only reported.
 panal_machine_tools() (
     tools=$PANAL_MACHINE_TOOLS
     [ ! -e "$tools/whole" ] && command -v apt-get >/dev/null 2>&1 || exit 0
@@ -228,7 +228,7 @@ panal_machine_tools() (
 panal_fetch_tools() {
     mkdir -p "$1" || return 1
     apt-get download --print-uris nano >/dev/null 2>&1 || apt-get update -q >/dev/null 2>&1
-    # With the libraries that this host lacks.
+    # Include the libraries that this host lacks.
     small="nano iputils-ping $(apt-get install -s --no-install-recommends nano iputils-ping 2>/dev/null | sed -n 's/^Inst \(lib[^ ]*\) (.*/\1/p')"
     # shellcheck disable=SC2086 # one word a package
     panal_unpack "$1" $small || { apt-get update -q >/dev/null 2>&1 && panal_unpack "$1" $small; } || return 1
@@ -248,7 +248,7 @@ panal_link_tools() {
         [ -x "$1/usr/bin/docker" ] && [ -x "$plugins/docker-compose" ] && [ -x "$plugins/docker-buildx" ] &&
         ln -s "$1/usr/bin/docker" "$plugins/docker-compose" "$bin" &&
         ln -s "$plugins/docker-compose" "$plugins/docker-buildx" "$1/machine/usr/local/lib/docker/cli-plugins" || return 1
-    # Colours, and in YAML the tab key types spaces.
+    # Enable nano's syntax highlighting, which also makes the tab key insert spaces in YAML.
     printf 'include "%s/usr/share/nano/*.nanorc"\n' "$1" >"$1/machine/etc/nanorc"
     libraries=lib/$(uname -m)-linux-gnu
     for name in nano ping; do
@@ -259,8 +259,8 @@ panal_link_tools() {
     done
 }
 
-# panal_docker_client [recent]: the stock docker client: the one on the path, else the one inside Debian's package, whose daemon is
-# neither installed nor started. Prints where it is. Lessons and tests need a recent one: Debian 12's is 20.10.
+# panal_docker_client [recent]: prints the path of a stock docker client: from PATH, or else unpacked from Debian's package, whose
+# daemon is neither installed nor started. Lessons and tests need a recent client: Debian 12 has 20.10.
 panal_docker_client() {
     if command -v docker >/dev/null 2>&1; then
         command -v docker
@@ -278,7 +278,7 @@ panal_docker_client() {
     if [ ! -x "$cache/usr/bin/docker" ]; then
         panal_say "taking the docker client out of Debian's package"
         mkdir -p "$cache"
-        # Since Debian 13 it has a package of its own.
+        # Since Debian 13, the client has a separate package.
         (cd "$cache" && { apt-get download -q docker-cli >/dev/null 2>&1 || apt-get download -q docker.io >/dev/null 2>&1 ||
             { apt-get update -q >/dev/null 2>&1 &&
                 { apt-get download -q docker-cli >/dev/null 2>&1 || apt-get download -q docker.io >/dev/null 2>&1; }; }; } &&

@@ -1,6 +1,6 @@
 #!/bin/sh
-# What `panal image` does: an OCI image of the playground, as an archive for `docker load`. It needs no registry and no daemon.
-# Its first layer is a Debian 13; the second has the program, and the images that the lab and the lessons pull. As root.
+# Implements `panal image`: builds an OCI image of the playground, as an archive for `docker load`. Needs root, but no registry or
+# daemon. The first layer is Debian 13; the second has the program, and the images that the lab and the lessons pull.
 #
 #   setup/image.sh BUILT JDK DIRECTORY [--arch amd64|arm64] [--jdk DIRECTORY]     writes panal-play_ARCHITECTURE.tar into DIRECTORY
 set -eu
@@ -18,7 +18,7 @@ shift 3
 command -v apt-get >/dev/null 2>&1 || fail "the image consists of Debian's packages: create it on a Debian"
 . "$tree/setup/host.sh"
 
-# What machines need beside PANAL_NEEDS, and what students expect in them.
+# The packages that machines need besides PANAL_NEEDS, and the tools that students expect.
 packages='bash-completion ca-certificates curl debianutils diffutils docker-buildx docker-cli docker-compose e2fsprogs git gzip
 iputils-ping jq less mawk nano ncurses-base ncurses-bin netbase openssl tar vim-tiny wget'
 for need in $PANAL_NEEDS; do packages="$packages ${need##*:}"; done
@@ -36,7 +36,7 @@ case $(readelf -h "$root/usr/lib/panal/runtime/bin/java") in
     *) architecture=amd64 ;;
 esac
 
-# Packages and what is built from them are kept for a week, so that fixes arrive.
+# The cache of packages and of their build products expires after a week, to pick up fixes.
 cache=${PANAL_CACHE:-/var/cache/panal}/play-image-$architecture
 mkdir -p "$cache"
 exec 9>"$cache.lock"
@@ -55,7 +55,7 @@ SETTINGS
     apt-get -qq -o APT::Update::Error-Mode=any update || fail "apt-get could not fetch the list"
     : >"$cache/listed"
 fi
-# The emulator, which package.sh has unpacked for another processor, asks busybox for its commands.
+# PATH includes the emulator that package.sh has unpacked for another architecture, which runs busybox to list its commands.
 # shellcheck disable=SC2086 # one word a package
 PATH=$PATH:/usr/sbin:/sbin:${PANAL_CACHE:-/var/cache/panal}/emulator-$architecture/usr/bin \
     "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -cp "$built/lib/*" \

@@ -11,18 +11,18 @@ import time
 import zlib
 
 CORES = min(max(len(os.sched_getaffinity(0)), 2), 4)
-# Several processes for each core, because tests wait for kernels and elections. One with machines counts twice.
+# Several processes run for each core, because tests wait for kernels and elections. A job with machines takes two slots.
 SLOTS = 3 * CORES
-# On the host whose seconds stand in setup/suites.txt.
+# The probe's duration on the reference host, on which the seconds of setup/suites.txt were measured.
 PROBE_SECONDS = 0.16
-# What the probe does not see, such as a slow disk: the last long run's time, divided by what the probe foretold.
+# Stores a factor for effects that the probe misses, such as a slow disk: the last long run's time, divided by the estimate.
 CORRECTION = pathlib.Path(__file__).resolve().parent.parent / "target/pace"
 LONG_RUN_SECONDS = 180
 
 
 @functools.cache
 def probe():
-    """Compresses a text on each core at once, so that other programs and a limit of the processors count too."""
+    """Measures the pace by compressing a text on all cores at once, so that other programs and a CPU limit count too."""
     text, rounds = bytes(random.Random(1).choices(b"etaoin s", k=100_000)) * 10, []
     with concurrent.futures.ThreadPoolExecutor(CORES) as threads:
         for _ in range(7):
@@ -33,7 +33,7 @@ def probe():
 
 
 def current():
-    """PANAL_TEST_PACE replaces the measurement."""
+    """Returns this host's pace: PANAL_TEST_PACE if set, otherwise the probe's result times the stored correction."""
     if configured := os.environ.get("PANAL_TEST_PACE"):
         return float(configured) if re.fullmatch(r"\d+(\.\d+)?", configured) else sys.exit(f"PANAL_TEST_PACE must be a number, not {configured!r}")
     try:
@@ -43,7 +43,7 @@ def current():
 
 
 def nominal(jobs):
-    """The seconds of these jobs together, at a pace of 1. A job is quicker while it has the processors for itself."""
+    """Estimates the seconds that these jobs take in parallel, at a pace of 1. A job is faster while it has the CPUs to itself."""
     longest, load = max((job.seconds for job in jobs), default=0), sum(job.slots * job.seconds for job in jobs) / SLOTS
     return max(load + 0.1 * longest, 0.55 * (load + longest))
 

@@ -1,12 +1,13 @@
 #!/bin/sh
-# What `panal package` does: a Debian package of the program that was built, with a Java runtime of its own, and the same
-# files as an archive for other distributions. As root, since the class caches learn from a daemon that runs.
+# Implements `panal package`: creates a Debian package of the built program with a bundled Java runtime, and the same files as an
+# archive for other distributions. Needs root, because the class caches are trained on a running daemon.
 #
 #   setup/package.sh BUILT JDK DIRECTORY     writes panal_VERSION_ARCHITECTURE.deb and .tar.gz into DIRECTORY
 #   setup/package.sh BUILT JDK DIRECTORY [--arch amd64|arm64] [--jdk DIRECTORY] [--release]
 #   setup/package.sh BUILT JDK DIRECTORY --unpacked ...     writes only the program, as DIRECTORY/panal; it runs in /usr/lib
 #
-# --jdk names the JDK of which the runtime is made, for any processor. Without it, that is JDK, or Debian 13's for another processor.
+# --jdk names the JDK from which the runtime is linked, for any architecture. The default is JDK, or Debian 13's JDK when packaging for
+# another architecture.
 set -eu
 umask 022
 
@@ -49,7 +50,7 @@ case ${architecture:=$own} in
     *) fail "there are packages for amd64 and arm64, not for $architecture" ;;
 esac
 
-# newer NAME PACKAGE...: the directory with these packages of Debian 13. It is kept for a day, so that fixes arrive.
+# newer NAME PACKAGE...: provides a directory with these packages of Debian 13. The cache expires after a day, to pick up fixes.
 newer() {
     place=${PANAL_CACHE:-/var/cache/panal}/$1
     shift
@@ -75,18 +76,18 @@ else
 fi
 [ -x "$source/bin/jlink" ] || fail "the JDK in $source has no jlink: install all of a JDK 25 (on Debian openjdk-25-jdk-headless)"
 
-# Runs a program of the package's processor.
+# Runs a program of the package's architecture, under QEMU if the host's architecture differs.
 there() {
     if [ "$architecture" = "$own" ]; then "$@"; else "$system/usr/bin/qemu-$processor" -L "$system" "$@"; fi
 }
 
-# Some JDKs have their modules as files, which this host's jlink reads. The others must link themselves.
+# Runs jlink. This host's jlink can link a foreign JDK that has jmods; any other JDK must run its own jlink.
 jlink() {
     if [ "$architecture" != "$own" ] && [ -d "$source/jmods" ]; then "$jdk/bin/jlink" --module-path "$source/jmods" "$@"
     else there "$source/bin/jlink" "$@"; fi
 }
 
-# A version grows with each commit; that of a release is the plain one.
+# Except for a release, the version gets the commit's time and id as a suffix, and so increases with each commit.
 version=$(sed -n 's|.*<version>\(.*\)</version>.*|\1|p' "$tree/pom.xml" | head -n 1)
 moment=$(git -C "$tree" log -1 --format=%ct 2>/dev/null) || moment=$(stat -c %Y "$tree/pom.xml")
 # shellcheck disable=SC2031 # host.sh has another variable of this name
@@ -119,15 +120,15 @@ cp "$tree/setup/package/docker-socket" "$tree/setup/package/docker" "$tree/setup
 jlink -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --output "$home/runtime" --strip-java-debug-attributes --no-header-files --no-man-pages --compress zip-9 \
     --add-modules java.base,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.management,jdk.unsupported \
     || fail "jlink could not make the Java runtime"
-# Names of its inner functions, for those who debug the virtual machine itself.
+# Strip the internal symbols, which only serve to debug the JVM itself.
 "$processor-linux-gnu-strip" --strip-unneeded "$home/runtime/lib/server/libjvm.so"
 find "$home/runtime" -name '*.debuginfo' -delete
-# Panal trusts the authorities of the server that it runs on; the builder's may include private ones.
+# Panal trusts the CAs of the server on which it runs. The build host's trust store may include private CAs.
 rm -f "$home/runtime/lib/security/cacerts" "$home/runtime/lib/security/jssecacerts"
 
 mkdir "$work/natives"
 (cd "$work/natives" && for jar in "$home"/lib/*.jar; do ! grep -q -a 'native/.*\.so' "$jar" || "$jdk/bin/jar" -xf "$jar" META-INF/native; done)
-# The jars also have natives for other processors, which add no dependency.
+# The jars also contain native libraries for other architectures, which must not add dependencies.
 find "$work/natives" -name "$foreign" -delete
 libraries=$("$tree/setup/package/libraries" "$home/runtime" "$work/natives")
 glibc=${libraries#libc6 (>= }
@@ -136,21 +137,21 @@ glibc=${glibc%%)*}
 ln -s ../lib/panal/panal "$root/usr/bin/panal"
 cp "$tree/setup/package/panal.service" "$tree/setup/package/panal.socket" "$root/usr/lib/systemd/system/"
 cp "$tree/setup/package/panal.default" "$root/etc/default/panal"
-# As it is delivered, for the packages that this host makes for others.
+# Keep an unmodified copy of the settings, for the packages that an installed host builds for other hosts.
 mkdir -p "$home/delivered/etc" && cp -R "$root/etc/default" "$home/delivered/etc/"
 cp "$tree/setup/package/copyright" "$root/usr/share/doc/panal/copyright"
 cp "$tree/setup/package/prometheus-rules.yml" "$root/usr/share/doc/panal/"
 "$tree/setup/manual/build" "$root/usr/share/doc/panal/manual"
-# Pages on a disk read the index from the script beside it.
+# A manual that is opened from disk reads the search index from the script beside this file.
 rm "$root/usr/share/doc/panal/manual/search/search_index.json"
 gzip -9 -n -c "$tree/CHANGELOG.md" >"$root/usr/share/doc/panal/changelog.gz"
 gzip -9 -n -c "$tree/setup/package/panal.1" >"$root/usr/share/man/man1/panal.1.gz"
 
-# Java takes a cache only for files of the very times that it was made for, and archives keep whole seconds.
+# Java accepts a cache only if the files' modification times match exactly, and archives store whole seconds.
 find "$root" -exec touch -h -d "@$moment" {} +
 
 if [ "$architecture" = "$own" ]; then
-    # Where it will lie, as nobody else sees it.
+    # Create the caches at the installation path, in a private mount namespace.
     [ -d /usr/lib/panal ] || { mkdir /usr/lib/panal && made=/usr/lib/panal; }
     say "making the class caches"
     # shellcheck disable=SC2016 # for the inner shell
@@ -158,7 +159,7 @@ if [ "$architecture" = "$own" ]; then
         && [ -e "$home/cli.aot" ] && [ -e "$home/machine.jsa" ] && [ -e "$home/daemon.aot" ] && [ -e "$home/manager.jsa" ] \
         || { tail -n 20 "$home/cache.log" >&2; fail "the class caches could not be made"; }
 else
-    # An emulator cannot run the daemon from which the caches learn; `panal caches` makes them on the server.
+    # An emulator cannot run the daemon that trains the caches; `panal caches` creates the caches on the server.
     started=$(there "$home/runtime/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -cp "$home/lib/*" io.panal.program.Main --version) \
         || fail "the program for $architecture does not start under emulation"
     say "started under emulation: $started"
@@ -179,10 +180,10 @@ for script in postinst prerm postrm; do install -m 755 "$tree/setup/package/$scr
 
 dpkg-deb --root-owner-group -Zzstd -z12 --build "$root" "$work/$name.deb" >&2
 
-# Nobody checks what an archive needs, so its launcher does.
+# No package manager checks an archive's dependencies, so the launcher checks this glibc version.
 echo "$glibc" >"$home/glibc"
 touch -d "@$moment" "$home/glibc" "$home"
-# Without the system's directories and the settings: unpacking it must change neither.
+# Omit the system's directories and the settings, because unpacking the archive must change neither.
 (cd "$root" && tar --owner=0 --group=0 --numeric-owner --sort=name -cf - usr/bin/* usr/lib/panal usr/lib/systemd/system/* \
     usr/share/doc/panal usr/share/man/man1/* usr/share/bash-completion/completions/*) >"$work/$name.tar"
 gzip -6 -n "$work/$name.tar"

@@ -4,7 +4,7 @@
 #
 #   setup/record-release.sh [PANAL]      writes program/src/test/resources/data-of-VERSION.tar.xz; PANAL is ./panal
 #
-# The swarm's keys in it are made for this purpose and protect nothing.
+# The swarm keys in the archive are generated for this purpose and protect nothing.
 set -eu
 
 tree=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
@@ -20,7 +20,7 @@ if [ $$ -ne 1 ]; then
     work=$(mktemp -d /var/tmp/panal-record.XXXXXX)
     trap 'rm -rf --one-file-system "$work"' EXIT
     trap 'exit 130' INT TERM
-    # All that it starts ends with this process.
+    # In a PID namespace, all child processes exit with this process.
     unshare --net --pid --fork --kill-child --mount-proc --uts sh "$0" "$panal" "$work" || { tail -n 20 "$work"/*.log >&2; exit 1; }
     exit 0
 fi
@@ -63,7 +63,7 @@ nsenter -t "$second" -n sh -c 'ip address add 10.254.254.2/24 dev cable && ip li
     echo image >layer
     tar -cf - layer | worker import - small:1
     shell='--mount type=bind,source=/bin/busybox,target=/busybox,readonly'
-    # A first process ends by a signal only if it has a handler.
+    # PID 1 exits on a signal only if it has a handler.
     waits='trap exit TERM; /busybox sleep 3600 & wait'
 
     worker network create --subnet 10.31.0.0/24 --label team=red own
@@ -88,7 +88,7 @@ nsenter -t "$second" -n sh -c 'ip address add 10.254.254.2/24 dev cable && ip li
         "echo start >>/pinned/file; echo \$(/busybox cat /run/secrets/password /settings /pinned/file); $waits"
     runs() { manager service logs --raw web | grep -q start; }
     holds runs
-    # What came so far goes into a snapshot, and the rest stays in the log.
+    # Put the changes so far into a Raft snapshot. Later changes stay in the log.
     manager swarm update --snapshot-interval 5
     has_snapshot() { label && find manager/data/swarm -path '*/sm/*' -type f | grep -q .; }
     holds has_snapshot

@@ -1,9 +1,9 @@
 #!/bin/sh
-# What `panal release` does: the packages of this commit for amd64 and arm64, their bill of materials, a signed apt repository
-# and checksums. PANAL_SIGNING_KEY names the key for gpg.
+# Implements `panal release`: creates this commit's packages for amd64 and arm64, their bill of materials, a signed apt repository and
+# checksums. PANAL_SIGNING_KEY names the key for gpg.
 #
 #   setup/release.sh --check                              only whether this commit can be released
-#   setup/release.sh BUILT JDK DIRECTORY [--jdk JDK]      --jdk is for the processor that this host does not have
+#   setup/release.sh BUILT JDK DIRECTORY [--jdk JDK]      --jdk is for the architecture that this host does not have
 set -eu
 
 fail() { echo "panal release: $1" >&2; exit 1; }
@@ -48,7 +48,7 @@ case $(dpkg --print-architecture) in
     amd64) other=arm64 ;;
     *) other=amd64 ;;
 esac
-# Its presence says that the release is whole.
+# SHA256SUMS marks a complete release, so remove the file first.
 rm -f "$output/SHA256SUMS"
 "$tree/setup/package.sh" "$built" "$jdk" "$output" --release --arch "$other" "$@" >/dev/null
 "$tree/setup/package.sh" "$built" "$jdk" "$output" --release >/dev/null

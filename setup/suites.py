@@ -26,18 +26,18 @@ import pace
 
 TREE = pathlib.Path(__file__).resolve().parent.parent
 USUAL = ["core", "modules", "lab"]
-# Nothing in these depends on time or on the host: they need no root, and get no second try.
+# These suites depend on neither time nor the host, so they need no root and are never retried.
 PURE = ["core", "seeds"]
 # Each job of this suite is a virtual machine. Under a budget its first job always runs, and the others only if they are named.
 KERNELS = "kernels"
 BUDGET_MINUTES = 50
-# A suite starts only if it may take this much longer than expected.
+# A suite starts only if its estimate times this factor fits the remaining budget.
 MARGIN = 1.15
-# Of the time for further suites, several touched ones leave this part to those whose turn it is.
+# The share of the remaining budget that is reserved for the rotation of suites, if changes have touched several suites.
 TURN_SHARE = 0.25
 # At a pace of 1: compiling the program, making its class caches, compiling the tests, and installing one package.
 PROGRAM_SECONDS, CACHES_SECONDS, TESTS_SECONDS, PACKAGE_SECONDS = 40, 27, 25, 2
-# In place of a module: the job is one of setup/check, which ends with this status if it cannot run here.
+# The module name that marks a job of setup/check, and the exit status of a check that cannot run on this host.
 CHECK, CHECK_SKIPPED = "check", 77
 TIMEOUT_SECONDS = 30 * 60
 SET_PARENT_DEATH_SIGNAL = 1
@@ -73,7 +73,7 @@ class Job:
 
     @property
     def is_filler(self):
-        """Pure tests start last, and take the CPU time that the others leave."""
+        """Returns whether the job has pure tests, which start last and use the CPU time that other jobs leave."""
         return self.suite in PURE and self.module != CHECK
 
     @property
@@ -88,7 +88,7 @@ def simple(name):
 
 
 def fits(name, pattern):
-    """The pattern may leave out the first parts of the class's package."""
+    """Returns whether a class name matches a glob, which may omit the first parts of the package."""
     return fnmatch.fnmatchcase("." + name, "*." + pattern)
 
 
@@ -101,7 +101,7 @@ def minutes(seconds):
 
 
 def read_suites():
-    """The suites by name, and jobs that have each test class of the tree exactly once."""
+    """Parses setup/suites.txt into the suites by name, and jobs that contain each test class of the tree exactly once."""
     suites, lines = {}, []
     for line in (TREE / "setup/suites.txt").read_text().splitlines():
         if line[:1].isalpha():
@@ -129,7 +129,7 @@ def read_suites():
 
 
 def choose(words, has_budget, suites, jobs):
-    """The names of the suites that run whole, and all jobs."""
+    """Resolves the command's arguments to the names of the suites that run completely, and all selected jobs."""
     groups = {"all": list(suites), "changed": list(suites), "rest": [name for name in suites if name not in USUAL], **{name: [name] for name in suites}}
     whole = [name for name in suites if any(name in groups.get(word, []) for word in words)]
     tests = [word.removesuffix("()").partition("#")[::2] for word in words if word not in groups]
@@ -153,7 +153,7 @@ def choose(words, has_budget, suites, jobs):
 
 
 def touched_suites(suites, jobs):
-    """The suites whose subject, tests, or tests' helpers have changed; that of the newest change first."""
+    """Returns the suites whose subject, tests or test helpers have changed, most recently changed first."""
     sources = {name: [job.source(test_class) for job in jobs if job.suite == name for test_class in job.classes] for name in suites}
     texts = {name: "".join((TREE / source).read_text() for source in sources[name]) for name in suites}
 
@@ -168,14 +168,14 @@ def touched_suites(suites, jobs):
 
 
 def is_certain(job, options, whole):
-    """./test's own suites, and whatever the user has named, run whatever the budget says."""
+    """Returns whether a job runs regardless of the budget, as the default suites and explicitly named tests do."""
     return job.suite in USUAL or job.suite in options.words or job.suite not in whole
 
 
 def rounds(options, suites, whole, jobs, seconds_left):
-    """Yields each title with the jobs that run together: the certain ones, the touched suites, the others.
+    """Yields the title and the jobs of each round: the mandatory jobs, the suites touched by changes, then the other suites.
 
-    It chooses a round only when the one before has ended, and takes the suites that fit then.
+    A round is chosen only after the previous round has ended, from the suites that fit the remaining budget.
     """
     def fit(some):
         return pace.nominal(some) * pace.current() * MARGIN <= seconds_left() - kept
@@ -207,7 +207,7 @@ def rounds(options, suites, whole, jobs, seconds_left):
 
 
 def foreseen(options, suites, whole, jobs):
-    """The rounds if each takes its estimate."""
+    """Returns the rounds that would run if each round took its estimated time."""
     found = []
     for planned_round in rounds(options, suites, whole, jobs, lambda: options.minutes * 60 - sum(pace.nominal(some) for _, some in found) * pace.current()):
         found.append(planned_round)
@@ -215,7 +215,7 @@ def foreseen(options, suites, whole, jobs):
 
 
 def words_for(some, whole, jobs):
-    """What ./test takes to run these jobs: a suite's name if it is whole, or else its classes."""
+    """Returns the arguments of ./test that run these jobs: the name of a complete suite, or else the classes."""
     parts = {job.suite for job in jobs if job not in some or job.suite not in whole}
     return " ".join(dict.fromkeys(name for job in some for name in (map(simple, job.classes) if job.suite in parts else [job.suite])))
 
@@ -225,7 +225,7 @@ def announce(title, some, whole, jobs):
 
 
 def lack_of_time(ran, suites, whole, jobs):
-    """The lines about the jobs that have not run."""
+    """Yields the report's lines about the jobs that did not fit the budget."""
     late = [job for job in jobs if job not in ran]
     touched = touched_suites(suites, jobs) if late else []
     for remark, some in ("", [job for job in late if job.suite not in touched]), (", although touched", [job for job in late if job.suite in touched]):
@@ -258,14 +258,14 @@ class Process:
                 *([f"--include-methodname=.*#{re.escape(job.method)}"] if job.method else [])]
 
     def has_ended(self):
-        """Ends a process that hangs, after Java has written its threads to the log."""
+        """Returns whether the process has exited. After the timeout, requests a thread dump for the log, then kills the process."""
         self.seconds = time.monotonic() - self.began
         if self.seconds > TIMEOUT_SECONDS:
             self.child.send_signal(signal.SIGQUIT if self.seconds < TIMEOUT_SECONDS + 1 else signal.SIGKILL)
         return self.child.poll() is not None
 
     def results(self):
-        """A process also fails if it ends badly without a failed test, or reports nothing of one of its classes."""
+        """Returns the job's results. Adds a failure for a nonzero exit without a failed test, or for a class without any result."""
         status = self.child.returncode
         if self.job.module == CHECK:
             [name], outcome = self.job.classes, {0: "passed", CHECK_SKIPPED: "skipped"}.get(status, "failed")
@@ -299,9 +299,9 @@ def having(outcome, results):
 
 
 def run(jobs, logs, properties, may_start=lambda job: True):
-    """Yields each process with its results when it has ended.
+    """Runs jobs in parallel, and yields each process with its results on exit.
 
-    Daemons in machines would starve tests with deadlines, so they start after these. Pure tests then fill their waits.
+    Daemons in machines would starve tests with deadlines, so jobs with machines start later. Pure tests fill the idle time.
     """
     waiting, running = sorted(jobs, key=lambda job: (job.is_filler, job.slots, -job.seconds)), []
     began = last_report = time.monotonic()
@@ -327,7 +327,7 @@ def run(jobs, logs, properties, may_start=lambda job: True):
 
 
 def show_failures(failed, log):
-    """CI keeps no files, so it also prints the logs that MachineLogs has taken from the daemons."""
+    """Prints the first failures. CI keeps no files, so there the daemons' logs from MachineLogs are printed too."""
     text = log.read_text(errors="replace") if failed else ""
     for result in failed[:3]:
         lines = [line for line in result.reason.splitlines() if "io.panal" in line or not line.startswith("\tat ")]
@@ -343,13 +343,13 @@ def is_ci():
 
 
 def try_again(job, results, logs, properties):
-    """Repeats the classes that failed, whole, because a test may build on those before it."""
+    """Retries the failed classes, and returns the merged results. Whole classes run, because a test may depend on earlier tests."""
     failed = {result.type for result in having("failed", results)}
     classes = sorted(failed) if failed <= set(job.classes) else job.classes
     print(f"CI tries {', '.join(map(simple, classes))} a second time:")
     [(_, second)] = run([dataclasses.replace(job, classes=classes, is_retry=True)], logs, properties)
     again = {result.name: result.outcome for outcome in ("passed", "skipped", "failed") for result in having(outcome, second)}
-    # A failure of the set-up or of the process has no namesake among the second results.
+    # A failure of the set-up or of the process has no result of the same name in the retry.
     otherwise = "failed" if having("failed", second) else "passed"
     first = [result._replace(outcome="flaky") if again.get(result.name, otherwise) == "passed" else result
              for result in having("failed", results) if again.get(result.name) != "failed"]
@@ -357,7 +357,7 @@ def try_again(job, results, logs, properties):
 
 
 def summary(results, suites, whole, late):
-    """The closing lines. results: by suite; late: the lines about what the budget had no time for."""
+    """Yields the lines of the final summary. results: by suite; late: the lines about the jobs that did not fit the budget."""
     yield f"\n{'suite':<10}{'passed':>7}{'failed':>8}{'skipped':>9}  subject"
     for name in filter(results.get, suites):
         passed, failed, skipped = counts(results[name])
@@ -381,7 +381,7 @@ def counts(results):
 
 
 def new_logs():
-    """A directory for this run, so that two runs can share the tree. Those of a day ago are removed."""
+    """Creates a log directory for this run, so that two runs can share the tree. Removes directories older than a day."""
     logs = TREE / "target/tests" / f"{time.strftime('%H%M%S')}-{os.getpid()}"
     logs.mkdir(parents=True)
     for old in logs.parent.iterdir():
@@ -434,7 +434,7 @@ def test(options, suites, whole, jobs):
         return having("failed", results) and is_ci() and job.suite not in PURE
 
     def seconds_left():
-        """Without the time for the second tries."""
+        """Returns the seconds left in the budget, minus the estimated time of the retries."""
         return end - time.monotonic() - sum(pace.nominal([job]) for job, results in ended if is_repeated(job, results)) * pace.current()
 
     def may_start(job):

@@ -39,7 +39,7 @@ else
     panal_needs qemu-system-x86_64:qemu-system-x86
     panal_jdk
     qemu="qemu-system-x86_64 -machine q35 $emulated -cpu Westmere" console=ttyS0
-    # A /dev/kvm without the CPU's help, as inside some clouds' machines, takes only kernels that are made for it.
+    # Without hardware virtualization, as in some cloud machines, /dev/kvm runs only specially built kernels.
     if [ -w /dev/kvm ] && grep -q -w -E 'vmx|svm' /proc/cpuinfo; then qemu='qemu-system-x86_64 -machine q35 -accel kvm -cpu host -smp 2'; fi
 fi
 # The cloud kernel has no 9p. Debian 12's virtiofsd comes with QEMU.
@@ -98,7 +98,7 @@ cd '$tree'
 exec </dev/null >/dev/hvc0 2>&1
 stty -F /dev/hvc0 raw
 INSIDE
-    # As it was written, word for word.
+    # Quote each argument, so that the command arrives unchanged.
     for word in "$@"; do printf "'%s' " "$(printf %s "$word" | sed "s/'/'\\\\''/g")"; done
     printf '\n%s\n' 'echo $? >/dev/hvc1' 'busybox poweroff -n -f'
 } >"$run/initrd/inside"
@@ -116,7 +116,7 @@ until [ -S "$run/files" ]; do
     sleep 0.05
 done
 
-# These defences only slow an emulated CPU down; it translates a program anew at each random address.
+# Mitigations and address randomization only slow an emulated CPU down: QEMU translates a program again at each new address.
 # QEMU does not see virtiofsd's writes, and would run a page's previous code if the kernel did not clear each page first.
 flags='mitigations=off norandmaps init_on_alloc=1 cryptomgr.notests'
 # shellcheck disable=SC2086 # a list of words
