@@ -120,7 +120,7 @@ pack() {
             image,*) fail "usage: panal image [--arch amd64|arm64] [--jdk JDK] [--output DIRECTORY]   creates an image of the playground, for docker load" ;;
             "$command",[!-]*,) directory=$1 ;;
             package,*) fail "usage: panal package [--arch amd64|arm64] [--jdk JDK] [DIRECTORY]   creates a Debian package and an archive that contain a Java runtime" ;;
-            *) fail "usage: panal release --key GPG-KEY [--jdk JDK-FOR-THE-OTHER-PROCESSOR] [DIRECTORY]   creates the packages for amd64 and arm64, their bill of materials and a signed apt repository" ;;
+            *) fail "usage: panal release --key GPG-KEY [--jdk JDK-FOR-THE-OTHER-ARCHITECTURE] [DIRECTORY]   creates the packages for amd64 and arm64, their bill of materials and a signed apt repository" ;;
         esac
         shift
     done

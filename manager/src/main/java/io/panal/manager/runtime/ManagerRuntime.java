@@ -587,7 +587,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private void detachContainers(Id<Node> node, List<Id<Guest>> guests) {
         try {
             Response response = ask(new Command.DropGuests(node, guests), TIMEOUT);
-            LOG.log(DEBUG, () -> "containers detached from networks node=%s answer=%s".formatted(node, response));
+            LOG.log(DEBUG, () -> "containers detached from networks node=%s response=%s".formatted(node, response));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -610,7 +610,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private void carryOutAndRelease(NodeSession from, Command command) {
         try {
             Response response = ask(command, TIMEOUT);
-            nodeLog.log(INFO, "node is leaving or shutting down command=" + command, () -> "answer=" + response);
+            nodeLog.log(INFO, "node is leaving or shutting down command=" + command, () -> "response=" + response);
             if (!(response instanceof Response.Done)) {
                 // The node repeats its announcement to the next leader.
                 return;
@@ -691,7 +691,7 @@ public final class ManagerRuntime implements AutoCloseable {
                 if (asker != null) {
                     boolean _ = asker.offer(response);
                 } else if (!(response instanceof Response.Done)) {
-                    nodeLog.log(WARNING, "internal request refused", () -> "answer=" + response);
+                    nodeLog.log(WARNING, "internal request refused", () -> "response=" + response);
                 }
             }
             case ManagerEffect.Assign(Id<Node> _, String session, Assignments assignments) -> {
