@@ -7,7 +7,7 @@ those are that are meant to be.
 
     bench/compare.py --docker unix:///a/docker.sock --panal unix:///b/docker.sock [--only run,build] [--client docker] [--keep]
     bench/compare.py --docker unix:///a/docker.sock --record     writes Docker's answers to bench/compare/recorded
-    bench/compare.py --panal unix:///b/docker.sock --replay      compares Panal's with those, as RecordedAnswersTest does
+    bench/compare.py --panal unix:///b/docker.sock --replay      compares Panal's with those, as RecordedResponsesTest does
 
 Recording and replaying need the client of setup/docker-buildx.sh, and an engine whose network has only a loopback interface; run them in
 that network. They leave out the lines that end with "# host", whose answers depend on the host, or with "# timing".

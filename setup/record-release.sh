@@ -1,5 +1,5 @@
 #!/bin/sh
-# Records what a release stores, for FormerReleaseTest: the data roots of a manager and of a worker after a reboot's shutdown,
+# Records what a release stores, for PreviousReleaseTest: the data roots of a manager and of a worker after a reboot's shutdown,
 # and the fields of all stored records. Run it as root, on the last build before the release, and commit its file.
 #
 #   setup/record-release.sh [PANAL]      writes program/src/test/resources/data-of-VERSION.tar.xz; PANAL is ./panal

@@ -4,10 +4,10 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.CommandUsage.Arity;
-import io.panal.cli.command.Downstream;
+import io.panal.cli.command.FailFastOutput;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Session.Streams;
-import io.panal.cli.command.Session.Surroundings;
+import io.panal.cli.command.Session.Dependencies;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.StandardStreams;
@@ -51,16 +51,16 @@ public final class Cli {
             new Arity(0, Integer.MAX_VALUE, true));
 
     private final CommandLine commandLine;
-    private final Surroundings surroundings;
+    private final Dependencies surroundings;
 
     /// @param outside commands of other modules, in the order of the help
     public Cli(List<Subcommand> outside) {
-        this(outside, Surroundings.REAL);
+        this(outside, Dependencies.REAL);
     }
 
     /// @param outside commands of other modules, in the order of the help
     /// @param surroundings replacements for a simulated cluster
-    public Cli(List<Subcommand> outside, Surroundings surroundings) {
+    public Cli(List<Subcommand> outside, Dependencies surroundings) {
         this.surroundings = surroundings;
         Commands commands = new Commands(outside);
         List<String> more = new ArrayList<>();
@@ -81,7 +81,7 @@ public final class Cli {
     /// @return the exit code
     public int run(String... words) {
         var out = new PrintStream(
-                new BufferedOutputStream(new Downstream(new FileOutputStream(FileDescriptor.out)), 8192),
+                new BufferedOutputStream(new FailFastOutput(new FileOutputStream(FileDescriptor.out)), 8192),
                 false,
                 StandardCharsets.UTF_8);
         var err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
@@ -90,7 +90,7 @@ public final class Cli {
                     List.of(words),
                     System.getenv(),
                     new Streams(new FileInputStream(FileDescriptor.in), out, err, StandardStreams.isTerminal(1)));
-        } catch (Downstream.Closed _) {
+        } catch (FailFastOutput.Closed _) {
             return CLOSED_OUTPUT;
         }
     }

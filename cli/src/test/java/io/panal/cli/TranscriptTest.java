@@ -46,7 +46,7 @@ class TranscriptTest {
         var err = new ByteArrayOutputStream();
         int exitCode;
         List<String> surprises;
-        try (Replay daemon = new Replay(socket, transcript.trees("http"))) {
+        try (ReplayDaemon daemon = new ReplayDaemon(socket, transcript.trees("http"))) {
             var streams = new Streams(
                     new ByteArrayInputStream(transcript.text("stdin").getBytes(StandardCharsets.UTF_8)),
                     printer(out),

@@ -12,7 +12,7 @@ public final class SteadyTime {
 
     private Instant latest;
     private Duration ahead;
-    private Jumps jumps = Jumps.NONE;
+    private ClockJumps jumps = ClockJumps.NONE;
 
     public SteadyTime() {
         this(Instant.EPOCH, Duration.ZERO);
@@ -50,7 +50,7 @@ public final class SteadyTime {
         Duration leap = by.minus(ahead);
         ahead = Duration.ZERO;
         latest = latest.plus(leap);
-        jumps = jumps.and(new Jumps.Jump(latest, leap));
+        jumps = jumps.and(new ClockJumps.Jump(latest, leap));
         return leap;
     }
 
@@ -60,7 +60,7 @@ public final class SteadyTime {
     }
 
     /// The last jumps.
-    public Jumps jumps() {
+    public ClockJumps jumps() {
         return jumps;
     }
 

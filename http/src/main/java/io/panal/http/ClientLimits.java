@@ -1,6 +1,6 @@
 package io.panal.http;
 
-import io.panal.kernel.system.OpenFiles;
+import io.panal.kernel.system.OpenFileLimit;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -43,7 +43,7 @@ public record ClientLimits(int lineBytes, int headerBytes, int bodyBytes, Connec
     /// Limits a listener's fresh connections to a sixteenth and its used ones to an eighth of the files that this
     /// process may open, so that enough stay free for other listeners and for containers.
     ClientLimits affordable() throws IOException {
-        long files = OpenFiles.most();
+        long files = OpenFileLimit.most();
         int fresh = (int) Math.min(connections.fresh(), files / 16);
         int used = (int) Math.min(connections.used(), files / 8);
         return new ClientLimits(

@@ -106,12 +106,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
         long unread = exchange == null
                 ? 0
                 : OutboundBytes.BUFFER_BYTES + exchange.arriving().heldBytes();
-        entry.hold(ConnectionLimits.Use.BUFFERS, unread + context.channel().bytesBeforeWritable());
+        entry.hold(ConnectionLimits.MemoryUse.BUFFERS, unread + context.channel().bytesBeforeWritable());
     }
 
     /// Charges the connection for a body or a message that its handler collects. Thread-safe.
     void chargeBody(long bytes) {
-        entry.hold(ConnectionLimits.Use.BODY, bytes);
+        entry.hold(ConnectionLimits.MemoryUse.BODY, bytes);
     }
 
     private void begin(ChannelHandlerContext context, HttpObject part) {
@@ -321,7 +321,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             head.ifPresent(
                     response -> channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
             channel.pipeline().remove(RequestCodec.class);
-            channel.pipeline().remove(HeadWatch.class);
+            channel.pipeline().remove(RequestStartDetector.class);
             cancelDeadline();
             isRaw = true;
             waiting.forEach(exchange.arriving()::arrive);

@@ -33,7 +33,7 @@ final class ConnectionLimits {
     }
 
     /// What a connection needs memory for.
-    enum Use {
+    enum MemoryUse {
         HEAD,
         BODY,
         BUFFERS
@@ -45,7 +45,7 @@ final class ConnectionLimits {
         private final String source;
         private final int leastBytes;
         private final Budget.Share bytes;
-        private final Map<Use, Long> held = new ConcurrentHashMap<>();
+        private final Map<MemoryUse, Long> held = new ConcurrentHashMap<>();
         private Budget.Share place;
         private boolean isBusy;
         private volatile boolean isDisplaced;
@@ -59,7 +59,7 @@ final class ConnectionLimits {
         }
 
         /// Registers the memory that the connection now needs for one purpose; this may close it.
-        void hold(Use use, long requested) {
+        void hold(MemoryUse use, long requested) {
             held.put(use, requested);
             bytes.resize(leastBytes
                     + held.values().stream().mapToLong(Long::longValue).sum());
@@ -90,7 +90,7 @@ final class ConnectionLimits {
 
         /// Registers the end of a request.
         void endRequest() {
-            hold(Use.BODY, 0);
+            hold(MemoryUse.BODY, 0);
             bytes.touch();
             leave();
             place = used.take(source, 1, this::drop);

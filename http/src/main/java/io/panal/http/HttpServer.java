@@ -229,7 +229,7 @@ public final class HttpServer implements Closeable {
                 .setMaxChunkSize(PIECE_BYTES)
                 .setMaxInitialLineLength(limits.lineBytes())
                 .setMaxHeaderSize(limits.headerBytes());
-        channel.pipeline().addLast(new HeadWatch(connection), new RequestCodec(decoding, entry), connection);
+        channel.pipeline().addLast(new RequestStartDetector(connection), new RequestCodec(decoding, entry), connection);
     }
 
     private void start(Exchange exchange) {

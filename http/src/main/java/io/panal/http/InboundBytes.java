@@ -6,7 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.panal.kernel.system.BlockInput;
 import io.panal.kernel.system.Interrupts;
-import io.panal.kernel.time.Pace;
+import io.panal.kernel.time.BurstDetector;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -22,7 +22,7 @@ final class InboundBytes extends BlockInput {
     /// While a trusted client sends without a pause, its reader is woken for this much, or after a millisecond.
     private static final int GATHERED_BYTES = 1 << 18;
 
-    private final Pace pace = new Pace();
+    private final BurstDetector pace = new BurstDetector();
     private boolean isGathering;
     private final boolean isTrusted;
     private final int mostBytes;
@@ -166,7 +166,7 @@ final class InboundBytes extends BlockInput {
             }
             try {
                 isGathering = isTrusted && pace.isQuick();
-                wait(isGathering ? Pace.GATHERING.toMillis() : timeoutNanos > 0 ? left / 1_000_000 + 1 : 0);
+                wait(isGathering ? BurstDetector.GATHERING.toMillis() : timeoutNanos > 0 ? left / 1_000_000 + 1 : 0);
             } catch (InterruptedException _) {
                 throw Interrupts.failure("interrupted while reading the request");
             }

@@ -87,7 +87,7 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
             }
             long waiting = bytes.readerIndex() == start ? bytes.readableBytes() : 0;
             mostHeadBytes = Math.max(mostHeadBytes, headBytes + BYTES_PER_BYTE * waiting);
-            entry.hold(ConnectionLimits.Use.HEAD, mostHeadBytes);
+            entry.hold(ConnectionLimits.MemoryUse.HEAD, mostHeadBytes);
         }
     }
 

@@ -16,7 +16,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
 import io.netty.util.ReferenceCountUtil;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -174,7 +174,7 @@ public final class WebSocket implements Closeable {
     }
 
     private void write(WebSocketFrame frame) throws IOException {
-        try (var _ = Held.lock(sending)) {
+        try (var _ = HeldLock.lock(sending)) {
             departing.writeOutbound(frame);
             for (@Nullable ByteBuf part = departing.readOutbound(); part != null; part = departing.readOutbound()) {
                 part.readBytes(wire.output(), part.readableBytes());

@@ -43,7 +43,7 @@ class MemoryBudgetTest {
             Handler handler = exchange -> exchange.respond(
                     200, "", exchange.path().equals("/read") ? exchange.bodyBytes() : new byte[32 << 10]);
             var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            TlsTest.Signed serverKey = TlsTest.signed("server", Optional.empty());
+            TlsTest.CertificateWithKeys serverKey = TlsTest.signed("server", Optional.empty());
             try (var http = new HttpServer(handler, ClientLimits.standard(), Map.of());
                     var engine = new HttpServer(handler, ClientLimits.ofRoot(), Map.of())) {
                 IO.println(http.listenTcp(any).getPort());

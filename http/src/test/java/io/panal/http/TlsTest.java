@@ -50,16 +50,16 @@ class TlsTest {
     @TempDir
     Path folder;
 
-    private Signed authority;
+    private CertificateWithKeys authority;
     private HttpServer server;
     private InetSocketAddress address;
 
-    record Signed(X509Certificate certificate, KeyPair keys) {}
+    record CertificateWithKeys(X509Certificate certificate, KeyPair keys) {}
 
     @BeforeEach
     void start() throws Exception {
         authority = signed("authority", Optional.empty());
-        Signed serverKey = signed("server", Optional.of(authority));
+        CertificateWithKeys serverKey = signed("server", Optional.of(authority));
         var tls = new Tls(
                 Optional.of(pem("ca.pem", "CERTIFICATE", authority.certificate().getEncoded())),
                 pem("server.pem", "CERTIFICATE", serverKey.certificate().getEncoded()),
@@ -81,11 +81,11 @@ class TlsTest {
         server.close();
     }
 
-    static Signed signed(String name, Optional<Signed> issuer) throws Exception {
+    static CertificateWithKeys signed(String name, Optional<CertificateWithKeys> issuer) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         KeyPair keys = generator.generateKeyPair();
-        KeyPair signing = issuer.map(Signed::keys).orElse(keys);
+        KeyPair signing = issuer.map(CertificateWithKeys::keys).orElse(keys);
         Instant now = Instant.now();
         var builder = new JcaX509v3CertificateBuilder(
                 issuer.map(signer -> signer.certificate().getSubjectX500Principal())
@@ -97,7 +97,7 @@ class TlsTest {
                 keys.getPublic());
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(issuer.isEmpty()));
         var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(signing.getPrivate());
-        return new Signed(new JcaX509CertificateConverter().getCertificate(builder.build(signer)), keys);
+        return new CertificateWithKeys(new JcaX509CertificateConverter().getCertificate(builder.build(signer)), keys);
     }
 
     private Path pem(String file, String kind, byte[] bytes) throws IOException {
@@ -108,7 +108,7 @@ class TlsTest {
         return Files.writeString(folder.resolve(file), text.toString());
     }
 
-    private SSLSocket connect(Optional<Signed> clientKey) throws Exception {
+    private SSLSocket connect(Optional<CertificateWithKeys> clientKey) throws Exception {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
         trusted.setCertificateEntry("ca", authority.certificate());
@@ -142,8 +142,8 @@ class TlsTest {
 
     @Test
     void aClientWithoutATrustedCertificateIsRefused() throws Exception {
-        Signed stranger = signed("stranger", Optional.of(signed("other authority", Optional.empty())));
-        for (Optional<Signed> clientKey : List.of(Optional.<Signed>empty(), Optional.of(stranger))) {
+        CertificateWithKeys stranger = signed("stranger", Optional.of(signed("other authority", Optional.empty())));
+        for (Optional<CertificateWithKeys> clientKey : List.of(Optional.<CertificateWithKeys>empty(), Optional.of(stranger))) {
             try (SSLSocket socket = connect(clientKey)) {
                 assertThatThrownBy(() -> {
                             socket.getOutputStream().write("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(UTF_8));

@@ -74,7 +74,7 @@ public final class MemoryContent implements ContentSink, ContentSource {
             public void commit() throws IOException {
                 if (!Digest.of(bytes.toByteArray()).equals(blob.digest())) {
                     bytes.reset();
-                    throw new WrongBytes("unexpected commit digest");
+                    throw new DigestMismatchException("unexpected commit digest");
                 }
                 blobs.put(blob.digest(), bytes.toByteArray());
                 partial.remove(blob.digest());

@@ -7,9 +7,9 @@ import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.StepProgress;
 import io.panal.machines.ssh.Server;
-import io.panal.machines.ssh.Software;
+import io.panal.machines.ssh.DebianPackageFinder;
 import io.panal.machines.ssh.Ssh;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.MachineFolder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -18,7 +18,7 @@ import java.util.List;
 /// An existing server that is reached by SSH.
 ///
 /// As in docker-machine's driver, it can be restarted, but not started or stopped.
-record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Folder folder) implements MachineHost {
+record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, MachineFolder folder) implements MachineHost {
     private static final int PROBE_MILLIS = 1_000;
 
     private Server server() {
@@ -42,7 +42,7 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Fol
 
     @Override
     public Readiness create(StepProgress progress) throws IOException {
-        server().install(driver.software(), Software.of(site), progress.of(machine.name()));
+        server().install(driver.software(), DebianPackageFinder.of(site), progress.of(machine.name()));
         return new ServerReadiness(server());
     }
 

@@ -1,6 +1,6 @@
 package io.panal.machines;
 
-import io.panal.kernel.system.Workers;
+import io.panal.kernel.system.CommandThreads;
 import io.panal.machines.host.LocalHost;
 import io.panal.machines.host.Requirements;
 import io.panal.machines.model.Address;
@@ -12,10 +12,10 @@ import io.panal.machines.model.MachinePlan;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.MachineSubnet;
 import io.panal.machines.model.StepProgress;
-import io.panal.machines.store.Exclusive;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.ExclusiveFileLock;
+import io.panal.machines.store.MachineFolder;
 import io.panal.machines.store.MachineStorage;
-import io.panal.machines.tls.MachineAuthority;
+import io.panal.machines.tls.MachineCa;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Instant;
@@ -34,13 +34,13 @@ final class MachineCreation {
     private final MachineSite site;
     private final MachineStorage storage;
     private final StorageLocks locks;
-    private final Removal removal;
+    private final MachineRemoval removal;
 
     MachineCreation(MachineSite site, MachineStorage storage) {
         this.site = site;
         this.storage = storage;
         this.locks = new StorageLocks(site);
-        this.removal = new Removal(site, storage);
+        this.removal = new MachineRemoval(site, storage);
     }
 
     /// Creates several machines at once; they get their addresses in the order of the list.
@@ -49,7 +49,7 @@ final class MachineCreation {
     void all(List<MachinePlan> plans, StepProgress progress) throws IOException {
         var reasons = new ArrayList<String>();
         var outcomes = new ArrayList<Future<Machine>>();
-        try (var threads = Workers.perTask()) {
+        try (var threads = CommandThreads.perTask()) {
             var before = new CountDownLatch(0);
             for (var plan : plans) {
                 var turn = before;
@@ -95,7 +95,7 @@ final class MachineCreation {
         progress.report(plan.name(), "Running pre-create checks...");
         Requirements.check(storage, plan);
         storage.prepare();
-        return Exclusive.hold(locks.ofMachine(plan.name()), lock -> {
+        return ExclusiveFileLock.hold(locks.ofMachine(plan.name()), lock -> {
             var machine = registered(plan, lock);
             registered.run();
             progress.report(plan.name(), "Creating machine...");
@@ -109,7 +109,7 @@ final class MachineCreation {
         });
     }
 
-    private MachineHost.Readiness setUp(Machine machine, Exclusive lock, StepProgress progress) throws IOException {
+    private MachineHost.Readiness setUp(Machine machine, ExclusiveFileLock lock, StepProgress progress) throws IOException {
         var name = machine.name();
         try {
             certify(machine);
@@ -122,7 +122,7 @@ final class MachineCreation {
         }
     }
 
-    private Machine registered(MachinePlan plan, Exclusive lock) throws IOException {
+    private Machine registered(MachinePlan plan, ExclusiveFileLock lock) throws IOException {
         try {
             return register(plan);
         } catch (IOException | RuntimeException failure) {
@@ -135,7 +135,7 @@ final class MachineCreation {
     }
 
     private Machine register(MachinePlan plan) throws IOException {
-        return Exclusive.hold(locks.shared(), _ -> {
+        return ExclusiveFileLock.hold(locks.shared(), _ -> {
             var taken = new HashMap<Address, MachineName>();
             for (var name : storage.names()) {
                 var other = storage.load(name);
@@ -184,7 +184,7 @@ final class MachineCreation {
 
     /// Creates the machine's certificates, and replaces existing ones.
     void certify(Machine machine) throws IOException {
-        var authority = Exclusive.hold(locks.shared(), _ -> MachineAuthority.in(storage.certificates()));
+        var authority = ExclusiveFileLock.hold(locks.shared(), _ -> MachineCa.in(storage.certificates()));
         var names = new ArrayList<>(
                 List.of(machine.address().toString(), machine.name().text(), "localhost", "127.0.0.1"));
         machine.plan().alternativeNames().stream()
@@ -193,7 +193,7 @@ final class MachineCreation {
         authority.certify(folder(machine).path(), machine.name().text(), names);
     }
 
-    private Folder folder(Machine machine) {
+    private MachineFolder folder(Machine machine) {
         return storage.folder(machine.name());
     }
 

@@ -3,10 +3,10 @@ package io.panal.machines;
 import io.panal.core.ProgressTimeout;
 import io.panal.machines.host.InitScript;
 import io.panal.machines.host.LocalHost;
-import io.panal.machines.host.Pause;
+import io.panal.machines.host.Polling;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineFailure;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.MachineFolder;
 import io.panal.machines.tls.DaemonProbe;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -29,12 +29,12 @@ final class MachineReadiness {
     private static final int TAIL_LINES = 15;
 
     private final Machine machine;
-    private final Folder folder;
+    private final MachineFolder folder;
     private final LocalHost host;
     private final DaemonProbe client;
     private final long logBegin;
 
-    private MachineReadiness(Machine machine, Folder folder, LocalHost host, long logBegin) throws IOException {
+    private MachineReadiness(Machine machine, MachineFolder folder, LocalHost host, long logBegin) throws IOException {
         this.machine = machine;
         this.folder = folder;
         this.host = host;
@@ -43,7 +43,7 @@ final class MachineReadiness {
     }
 
     /// Call this before the machine starts: everything logged from here on belongs to this start.
-    static MachineReadiness of(Machine machine, Folder folder, LocalHost host) throws IOException {
+    static MachineReadiness of(Machine machine, MachineFolder folder, LocalHost host) throws IOException {
         var length = Files.exists(folder.log()) ? Files.size(folder.log()) : 0;
         return new MachineReadiness(machine, folder, host, length);
     }
@@ -71,7 +71,7 @@ final class MachineReadiness {
             if (timeout.isReminderDue()) {
                 waiting.accept(reminder(machine, timeout));
             }
-            Pause.pause(POLL_INTERVAL);
+            Polling.pause(POLL_INTERVAL);
         }
     }
 

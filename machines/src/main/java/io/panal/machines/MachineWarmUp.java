@@ -1,9 +1,9 @@
 package io.panal.machines;
 
 import io.panal.machines.host.LocalHost;
-import io.panal.machines.store.Exclusive;
+import io.panal.machines.store.ExclusiveFileLock;
 import io.panal.machines.tls.DaemonProbe;
-import io.panal.machines.tls.MachineAuthority;
+import io.panal.machines.tls.MachineCa;
 import io.panal.machines.tls.RehearsalServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,8 +17,8 @@ public final class MachineWarmUp {
 
     /// @param directory an empty directory, in which this leaves certificates
     public static void run(Path directory) throws IOException {
-        MachineAuthority.in(directory).certify(directory, "rehearsal", List.of("127.0.0.1", "localhost"));
-        Exclusive.during(directory.resolve("lock"), Exclusive::lastUse);
+        MachineCa.in(directory).certify(directory, "rehearsal", List.of("127.0.0.1", "localhost"));
+        ExclusiveFileLock.during(directory.resolve("lock"), ExclusiveFileLock::lastUse);
         LocalHost.rehearse();
         try (var server = RehearsalServer.start(directory)) {
             DaemonProbe.with(directory).ask(server.address(), "/_ping", Duration.ofSeconds(5));

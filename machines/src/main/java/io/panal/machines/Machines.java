@@ -17,10 +17,10 @@ import io.panal.machines.model.MachineSubnet;
 import io.panal.machines.model.MachineUsage;
 import io.panal.machines.model.ReportedEngine;
 import io.panal.machines.model.StepProgress;
-import io.panal.machines.store.Exclusive;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.ExclusiveFileLock;
+import io.panal.machines.store.MachineFolder;
 import io.panal.machines.store.MachineStorage;
-import io.panal.machines.store.Records;
+import io.panal.machines.store.MachineConfigJson;
 import io.panal.machines.store.StoreJson;
 import io.panal.machines.tls.DaemonProbe;
 import java.io.IOException;
@@ -87,7 +87,7 @@ public final class Machines {
     ///
     /// @throws MachineFailure if it is already running
     public void start(MachineName name, StepProgress progress) throws IOException {
-        Exclusive.during(locks.ofMachine(name), _ -> {
+        ExclusiveFileLock.during(locks.ofMachine(name), _ -> {
             var machine = existing(name);
             progress.report(name, "Starting \"%s\"...".formatted(name));
             if (hosts.of(machine).isRunning()) {
@@ -103,7 +103,7 @@ public final class Machines {
     ///
     /// @throws MachineFailure if it is already stopped
     public void stop(MachineName name, StepProgress progress) throws IOException {
-        Exclusive.during(locks.ofMachine(name), _ -> {
+        ExclusiveFileLock.during(locks.ofMachine(name), _ -> {
             var machine = existing(name);
             progress.report(name, "Stopping \"%s\"...".formatted(name));
             requireRunning(machine);
@@ -117,7 +117,7 @@ public final class Machines {
     ///
     /// @throws MachineFailure if it is already stopped
     public void kill(MachineName name, StepProgress progress) throws IOException {
-        Exclusive.during(locks.ofMachine(name), _ -> {
+        ExclusiveFileLock.during(locks.ofMachine(name), _ -> {
             var machine = existing(name);
             progress.report(name, "Killing \"%s\"...".formatted(name));
             requireRunning(machine);
@@ -129,7 +129,7 @@ public final class Machines {
 
     /// Shuts the machine down if it is running, and starts it.
     public void restart(MachineName name, StepProgress progress) throws IOException {
-        Exclusive.during(locks.ofMachine(name), _ -> {
+        ExclusiveFileLock.during(locks.ofMachine(name), _ -> {
             var machine = existing(name);
             progress.report(name, "Restarting \"%s\"...".formatted(name));
             hosts.of(machine).restart().await(line -> progress.report(name, line));
@@ -142,21 +142,21 @@ public final class Machines {
     /// are removed with the last machine.
     public void remove(MachineName name) throws IOException {
         requireExisting(name);
-        Exclusive.during(locks.ofMachine(name), lock -> {
+        ExclusiveFileLock.during(locks.ofMachine(name), lock -> {
             requireExisting(name);
-            new Removal(site, storage).forget(name, lock);
+            new MachineRemoval(site, storage).forget(name, lock);
         });
     }
 
     /// Removes what a creation left that was interrupted before its machine existed. Does nothing while there are
     /// machines.
     public void tidy() throws IOException {
-        new Removal(site, storage).dropWhatNobodyUses();
+        new MachineRemoval(site, storage).dropWhatNobodyUses();
     }
 
     /// Replaces the certificates of the machine's server, and restarts a running daemon to use them.
     public void renewCertificate(MachineName name) throws IOException {
-        Exclusive.during(locks.ofMachine(name), _ -> {
+        ExclusiveFileLock.during(locks.ofMachine(name), _ -> {
             var machine = existing(name);
             creation.certify(machine);
             hosts.of(machine).renew();
@@ -229,7 +229,7 @@ public final class Machines {
 
     /// The output of `inspect`: the record in docker-machine's format.
     public Map<String, Object> inspect(MachineName name) throws IOException {
-        return Records.write(existing(name), storage);
+        return MachineConfigJson.write(existing(name), storage);
     }
 
     /// Asks a running machine's engine for its version and role.
@@ -295,12 +295,12 @@ public final class Machines {
     ///
     /// @throws MachineFailure if the machine is not running or does not support this fault
     public void bring(MachineName name, Fault fault) throws IOException {
-        Exclusive.during(locks.ofMachine(name), _ -> new FaultScript(site, existing(name)).bring(fault));
+        ExclusiveFileLock.during(locks.ofMachine(name), _ -> new FaultScript(site, existing(name)).bring(fault));
     }
 
     /// Undoes a fault; does nothing if the machine does not have it.
     public void takeBack(MachineName name, Fault fault) throws IOException {
-        Exclusive.during(locks.ofMachine(name), _ -> new FaultScript(site, existing(name)).takeBack(fault));
+        ExclusiveFileLock.during(locks.ofMachine(name), _ -> new FaultScript(site, existing(name)).takeBack(fault));
     }
 
     /// The directory with the ca.pem, cert.pem and key.pem that docker clients need for the machine.
@@ -310,7 +310,7 @@ public final class Machines {
 
     private MachineState state(Machine machine) throws IOException {
         boolean runs = hosts.of(machine).isRunning();
-        boolean isBusy = !machine.complete() && Exclusive.isHeld(locks.ofMachine(machine.name()));
+        boolean isBusy = !machine.complete() && ExclusiveFileLock.isHeld(locks.ofMachine(machine.name()));
         if (machine.complete() || (runs && !isBusy)) {
             return runs ? MachineState.RUNNING : MachineState.STOPPED;
         }
@@ -363,7 +363,7 @@ public final class Machines {
         }
     }
 
-    private Folder folder(Machine machine) {
+    private MachineFolder folder(Machine machine) {
         return storage.folder(machine.name());
     }
 }

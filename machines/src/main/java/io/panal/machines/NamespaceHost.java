@@ -5,14 +5,14 @@ import io.panal.machines.model.CommandResult;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.StepProgress;
-import io.panal.machines.store.Exclusive;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.ExclusiveFileLock;
+import io.panal.machines.store.MachineFolder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /// A machine of this host's namespaces.
-record NamespaceHost(MachineSite site, Machine machine, Folder folder) implements MachineHost {
+record NamespaceHost(MachineSite site, Machine machine, MachineFolder folder) implements MachineHost {
     private LocalHost local() {
         return new LocalHost(site, machine.name(), folder);
     }
@@ -34,7 +34,7 @@ record NamespaceHost(MachineSite site, Machine machine, Folder folder) implement
 
     @Override
     public Readiness start() throws IOException {
-        Exclusive.during(
+        ExclusiveFileLock.during(
                 new StorageLocks(site).shared(),
                 _ -> LocalHost.ensureNetwork(site, machine.plan().subnet().orElseThrow()));
         var readiness = MachineReadiness.of(machine, folder, local());

@@ -2,7 +2,7 @@ package io.panal.machines;
 
 import io.panal.core.ProgressTimeout;
 import io.panal.kernel.system.SocketFailure;
-import io.panal.machines.host.Pause;
+import io.panal.machines.host.Polling;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.ssh.Server;
@@ -49,7 +49,7 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
             if (timeout.isReminderDue()) {
                 waiting.accept(MachineReadiness.reminder(server.machine(), timeout));
             }
-            Pause.pause(POLL_INTERVAL);
+            Polling.pause(POLL_INTERVAL);
         }
     }
 

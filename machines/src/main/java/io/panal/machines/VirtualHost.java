@@ -7,9 +7,9 @@ import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.StepProgress;
 import io.panal.machines.ssh.Server;
-import io.panal.machines.ssh.Software;
+import io.panal.machines.ssh.DebianPackageFinder;
 import io.panal.machines.ssh.Ssh;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.MachineFolder;
 import io.panal.machines.virtual.MachineIdentity;
 import io.panal.machines.virtual.Qemu;
 import io.panal.machines.virtual.VirtualBox;
@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// A virtual machine with its own Debian, reached by SSH.
-record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Folder folder) implements MachineHost {
+record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, MachineFolder folder) implements MachineHost {
     /// With an emulated processor, Debian takes minutes to start and to stop.
     private static final Duration BOOT_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofMinutes(2);
@@ -57,7 +57,7 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Fol
         hardware().make(steps);
         steps.accept("Starting a virtual machine at %s...".formatted(machine.address()));
         var response = start();
-        server().install(driver.software(), Software.of(site), steps);
+        server().install(driver.software(), DebianPackageFinder.of(site), steps);
         return response;
     }
 

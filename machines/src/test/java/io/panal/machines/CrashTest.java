@@ -36,7 +36,7 @@ class CrashTest {
                     .isEqualTo("the disk is full");
             assertThat(lab.machines.existing(name).address()).hasToString("10.231.10.100");
         }
-        Traces.none("10.231.10.0");
+        LeakChecks.none("10.231.10.0");
     }
 
     private static void killAt(String step, Path storage) throws Exception {
@@ -83,7 +83,7 @@ class CrashTest {
                     .hasMessageContaining("panal machine rm node1");
             assertThat(lab.machines.state(MachineName.of("node1"))).isEqualTo(MachineState.RUNNING);
         }
-        Traces.none("10.231.12.0");
+        LeakChecks.none("10.231.12.0");
     }
 
     @Test
@@ -104,7 +104,7 @@ class CrashTest {
             lab.machines.start(name, StepProgress.silent());
             assertThat(lab.machines.state(name)).isEqualTo(MachineState.RUNNING);
         }
-        Traces.none("10.231.13.0");
+        LeakChecks.none("10.231.13.0");
     }
 
     @Test
@@ -116,6 +116,6 @@ class CrashTest {
             assertThat(listing.state()).isEqualTo(MachineState.ERROR);
             assertThat(listing.error()).contains("cannot be read", "panal machine rm -f node1");
         }
-        Traces.none("10.231.14.0");
+        LeakChecks.none("10.231.14.0");
     }
 }

@@ -98,6 +98,6 @@ final class Lab implements AutoCloseable {
             machines.remove(name);
         }
         Files.deleteIfExists(storage);
-        Traces.noGroups(site.key());
+        LeakChecks.noGroups(site.key());
     }
 }

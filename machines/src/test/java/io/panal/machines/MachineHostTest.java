@@ -34,7 +34,7 @@ class MachineHostTest {
             assertThat(lab.shell(name, grow)).contains("137");
             assertThat(lab.shell(name, "echo still here")).isEqualTo("still here");
         }
-        Traces.none("10.231.15.0");
+        LeakChecks.none("10.231.15.0");
     }
 
     @Test
@@ -61,7 +61,7 @@ class MachineHostTest {
     @Test
     void machinesMadeAtOnceReachEachOtherAndWhatLiesBeyondTheHost() throws Exception {
         try (var lab = Lab.in("10.231.16.1/24");
-                var outside = Outside.at("10.231.17")) {
+                var outside = ExternalHost.at("10.231.17")) {
             var plans = Stream.of("node1", "node2", "node3")
                     .map(name -> MachinePlan.plain(new MachineName(name), lab.subnet))
                     .toList();
@@ -71,11 +71,11 @@ class MachineHostTest {
             assertThat(second.address()).as("addresses in the order asked").hasToString("10.231.16.102");
             assertThat(lab.shell(first, connect(second.address().toString(), 2376)))
                     .isEqualTo("open");
-            assertThat(lab.shell(first, connect(outside.address(), Outside.PORT)))
+            assertThat(lab.shell(first, connect(outside.address(), ExternalHost.PORT)))
                     .isEqualTo("open");
             assertThat(outside.caller()).as("source address beyond the host").isEqualTo("10.231.17.1");
         }
-        Traces.none("10.231.16.0");
+        LeakChecks.none("10.231.16.0");
     }
 
     private static String connect(String address, int port) {
@@ -92,7 +92,7 @@ class MachineHostTest {
                     .hasMessageContaining("--cidr");
             assertThat(other.storage.toFile()).doesNotExist();
         }
-        Traces.none("10.231.18.0");
+        LeakChecks.none("10.231.18.0");
     }
 
     @Test

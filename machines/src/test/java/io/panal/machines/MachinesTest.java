@@ -32,7 +32,7 @@ class MachinesTest {
             lab.machines.remove(name);
             assertThat(lab.storage).doesNotExist();
         }
-        Traces.none("10.231.7.0");
+        LeakChecks.none("10.231.7.0");
     }
 
     @Test
@@ -54,7 +54,7 @@ class MachinesTest {
             assertThat(lab.shell(name, "wc -l </var/lib/panal/ends")).isEqualTo("1");
             assertThat(lab.machines.existing(name).address()).hasToString("10.231.8.100");
         }
-        Traces.none("10.231.8.0");
+        LeakChecks.none("10.231.8.0");
     }
 
     @Test

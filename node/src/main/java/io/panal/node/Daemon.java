@@ -17,8 +17,8 @@ import io.panal.http.ClientLimits;
 import io.panal.http.HttpServer;
 import io.panal.http.SocketGroup;
 import io.panal.images.client.RegistryClient;
-import io.panal.images.mirror.MadeImages;
-import io.panal.images.outside.Outside;
+import io.panal.images.mirror.DebianSubstitutes;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.transfer.Substitutes;
 import io.panal.kernel.crypto.OpenSsl;
 import io.panal.kernel.system.Bindings;
@@ -47,7 +47,7 @@ import io.panal.node.health.WatchedHost;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerShutdown;
-import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.EventFeed;
 import io.panal.node.images.TaskImages;
 import io.panal.node.registry.ImageCollector;
@@ -61,13 +61,13 @@ import io.panal.node.swarm.SwarmNode;
 import io.panal.node.swarm.SwarmProxies;
 import io.panal.node.swarm.SwarmUsages;
 import io.panal.node.usage.UsageRecorder;
-import io.panal.node.work.KeptVolumes;
+import io.panal.node.work.VolumeKeeperHost;
 import io.panal.node.work.TaskTrials;
-import io.panal.node.work.TaskWork;
+import io.panal.node.work.TaskExecutor;
 import io.panal.proxy.haproxy.HttpsProxy;
 import io.panal.volumes.backup.Restic;
 import io.panal.volumes.backup.VolumeBackups;
-import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.VolumeCarrier;
 import io.panal.volumes.docker.DockerHost;
 import io.panal.volumes.keeper.VolumeCopies;
 import io.panal.volumes.keeper.VolumeInquiries;
@@ -103,7 +103,7 @@ public final class Daemon {
     private final ReloadableSettings settings;
     private final DaemonOptions options;
     private final SystemdNotifier systemd = SystemdNotifier.of(System.getenv());
-    private final SystemdNotifier.Start start = systemd.starting();
+    private final SystemdNotifier.StartupProgress start = systemd.starting();
     private final CountDownLatch end = new CountDownLatch(1);
     private final AtomicReference<Optional<String>> broken = new AtomicReference<>(Optional.empty());
 
@@ -115,7 +115,7 @@ public final class Daemon {
     /// Checks the settings without starting a daemon.
     ///
     /// @throws IOException if a daemon could not start with them, with a message for the user
-    public static void check(Configuration.Asked asked) throws IOException {
+    public static void check(Configuration.CommandLine asked) throws IOException {
         var _ = new ReloadableSettings(asked);
     }
 
@@ -126,12 +126,12 @@ public final class Daemon {
     ///
     /// @return the process's exit code
     /// @throws IOException if the daemon cannot start, with a message for the user
-    public static int run(Configuration.Asked asked) throws IOException, InterruptedException {
+    public static int run(Configuration.CommandLine asked) throws IOException, InterruptedException {
         ReloadableSettings settings = new ReloadableSettings(asked);
         settings.log().apply();
         checkHost();
         settings.configuration().withoutMeaning().forEach(line -> LOG.log(INFO, line));
-        Outside.override(settings.options().registries().proxies());
+        OutboundSettings.override(settings.options().registries().proxies());
         // Nodes talk to each other directly, even if Java's own properties name a proxy, which gRPC would use.
         ProxySelector.setDefault(ProxySelector.of(null));
         NettyMemory.bound();
@@ -224,13 +224,13 @@ public final class Daemon {
         boolean isHostStopping;
         AtomicReference<Optional<SwarmNode>> swarm = new AtomicReference<>(Optional.empty());
         EventFeed events = new EventFeed();
-        ContainerWatch watch = new ContainerWatch(events);
-        try (Opened opened = open(swarm, watch);
+        ContainerEventPublisher watch = new ContainerEventPublisher(events);
+        try (HostRuntime opened = open(swarm, watch);
                 RegistryClient registries = new RegistryClient(
                         "panal/" + VERSION,
                         options.registries().insecure(),
                         options.registries().mirrors(),
-                        Outside.ofProcess())) {
+                        OutboundSettings.ofProcess())) {
             LocalNetworks networks = LocalNetworks.open(
                     options.directories().data().resolve("networks"), opened.dataplane(), options.networks());
             SwarmAttachments attachments = new SwarmAttachments(opened.dataplane(), networks);
@@ -252,21 +252,21 @@ public final class Daemon {
                     opened.containers().images(),
                     registries,
                     options.registries().makesImages()
-                            ? new MadeImages(options.directories().data().resolve("made-images"))
+                            ? new DebianSubstitutes(options.directories().data().resolve("made-images"))
                             : Substitutes.NONE);
             var taskImages = new TaskImages(images, shared);
             Restic.Setup restic = Restic.Setup.standard(options.directories().run());
             var backups = new VolumeBackups(
                     opened.containers(), volumes.root().resolve(".backups"), restic, VolumeBackups.SILENCE_LIMIT);
             backups.recover();
-            var keeping = new KeptVolumes(
+            var keeping = new VolumeKeeperHost(
                     volumes,
                     containers,
                     shared,
                     taskImages,
                     options.directories().run());
             var docker = new DockerHost(options.directories().run(), System.getenv());
-            var carrier = new Carrier(volumes, docker, keeping::refuseRunning);
+            var carrier = new VolumeCarrier(volumes, docker, keeping::refuseRunning);
             var usage = new UsageRecorder(opened.containers());
             var proxy = new HttpsProxy(
                     options.directories().run(), options.directories().data(), opened.dataplane());
@@ -276,7 +276,7 @@ public final class Daemon {
                     options.directories().run(),
                     VERSION,
                     () -> settings.options().swarm(),
-                    (here, agent) -> new TaskWork(
+                    (here, agent) -> new TaskExecutor(
                             containers,
                             opened.dataplane(),
                             proxy,
@@ -443,7 +443,7 @@ public final class Daemon {
     /// The parts for this host alone: containers and networks.
     ///
     /// @param runc version of runc
-    private record Opened(
+    private record HostRuntime(
             ContainerdProcess process, Containerd client, Containers containers, Dataplane dataplane, String runc)
             implements AutoCloseable {
         @Override
@@ -455,10 +455,10 @@ public final class Daemon {
         }
     }
 
-    private Opened open(AtomicReference<Optional<SwarmNode>> swarm, ContainerWatch watch)
+    private HostRuntime open(AtomicReference<Optional<SwarmNode>> swarm, ContainerEventPublisher watch)
             throws IOException, InterruptedException {
         try (ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<Dataplane> dataplane = scope.submit(() -> Dataplane.open(Dataplane.Place.ofHost(
+            Future<Dataplane> dataplane = scope.submit(() -> Dataplane.open(Dataplane.Environment.ofHost(
                     options.directories().run(),
                     options.containers().resolvers(),
                     options.networks().pools(),
@@ -473,7 +473,7 @@ public final class Daemon {
                 swarm.get().ifPresent(node -> node.handleEvent(event));
                 watch.happened(event, container);
             });
-            return new Opened(process, client, containers, dataplane.get(), runc.get());
+            return new HostRuntime(process, client, containers, dataplane.get(), runc.get());
         } catch (ExecutionException failed) {
             throw failed.getCause() instanceof IOException refused ? refused : new IOException(failed);
         }
@@ -481,10 +481,10 @@ public final class Daemon {
 
     /// Removes from this host what belonged to the former swarm, even if the client that asked for it has
     /// disconnected.
-    private static void removeSwarm(Opened opened, LocalNetworks networks) throws IOException {
+    private static void removeSwarm(HostRuntime opened, LocalNetworks networks) throws IOException {
         boolean _ = SingleUseThread.run(() -> {
             try {
-                TaskWork.removeAll(opened.containers());
+                TaskExecutor.removeAll(opened.containers());
             } finally {
                 opened.dataplane().clear();
                 networks.keepTasks(_ -> false);
@@ -493,7 +493,7 @@ public final class Daemon {
         });
     }
 
-    private EngineFacts facts(Opened opened) throws IOException {
+    private EngineFacts facts(HostRuntime opened) throws IOException {
         return new EngineFacts(
                 EngineId.in(options.directories().data()),
                 VERSION,

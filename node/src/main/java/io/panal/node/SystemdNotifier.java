@@ -44,7 +44,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
     }
 
     /// The start of the daemon, which systemd lets go on as long as the daemon or one of its children works.
-    final class Start {
+    final class StartupProgress {
         private final Thread thread = Thread.ofVirtual().name("start-watch").unstarted(this::extend);
         private volatile String awaited = "its directories";
 
@@ -82,8 +82,8 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
         }
     }
 
-    Start starting() {
-        Start start = new Start();
+    StartupProgress starting() {
+        StartupProgress start = new StartupProgress();
         start.thread.start();
         return start;
     }

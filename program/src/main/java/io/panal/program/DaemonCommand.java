@@ -127,7 +127,7 @@ final class DaemonCommand implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        Configuration.Asked asked = asked(arguments);
+        Configuration.CommandLine asked = asked(arguments);
         if (arguments.isOn("validate")) {
             Daemon.check(asked);
             session.out().println("configuration OK");
@@ -141,14 +141,14 @@ final class DaemonCommand implements Subcommand.Action {
         }
     }
 
-    private static Configuration.Asked asked(Arguments arguments) {
+    private static Configuration.CommandLine asked(Arguments arguments) {
         Map<String, List<String>> flags = new HashMap<>();
         for (Flag flag : arguments.usage().flags()) {
             if (arguments.has(flag.name())) {
                 flags.put(flag.name(), arguments.all(flag.name()));
             }
         }
-        return new Configuration.Asked(
+        return new Configuration.CommandLine(
                 flags,
                 Optional.of(arguments.text("config-file"))
                         .filter(file -> !file.isEmpty())

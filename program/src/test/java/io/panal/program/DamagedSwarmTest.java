@@ -44,7 +44,7 @@ class DamagedSwarmTest {
     @ParameterizedTest
     @ValueSource(strings = {"log_inprogress_0", "seat", "swarm-node.key"})
     void theOnlyManagerNamesItsDamagedFile(String name) throws Exception {
-        FormerReleaseTest.unpack("0.2.0", place);
+        PreviousReleaseTest.unpack("0.2.0", place);
         Path file;
         try (Stream<Path> all = Files.walk(place)) {
             file = all.filter(path -> path.endsWith(name)).findFirst().orElseThrow();

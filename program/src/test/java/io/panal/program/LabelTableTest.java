@@ -39,25 +39,25 @@ class LabelTableTest {
     private static final String BACKUP = "io.panal.backup.to: offsite, io.panal.backup.schedule: '@daily'";
 
     /// A compose file or a command, in which LABEL stands for one label.
-    private record Way(LabelPlace place, String text) {}
+    private record LabelTemplate(LabelPlace place, String text) {}
 
-    private static final List<Way> WAYS = List.of(
-            new Way(LabelPlace.SERVICE, "services: {a: {image: busybox, deploy: {replicas: 0, labels: [LABEL]}}}"),
-            new Way(LabelPlace.SERVICE, "service update -d --no-resolve-image --label-add LABEL kept"),
-            new Way(LabelPlace.OTHER, "services: {a: {%s, labels: [LABEL]}}".formatted(SERVICE)),
-            new Way(
+    private static final List<LabelTemplate> WAYS = List.of(
+            new LabelTemplate(LabelPlace.SERVICE, "services: {a: {image: busybox, deploy: {replicas: 0, labels: [LABEL]}}}"),
+            new LabelTemplate(LabelPlace.SERVICE, "service update -d --no-resolve-image --label-add LABEL kept"),
+            new LabelTemplate(LabelPlace.OTHER, "services: {a: {%s, labels: [LABEL]}}".formatted(SERVICE)),
+            new LabelTemplate(
                     LabelPlace.VOLUME,
                     "services: {a: {%s, volumes: ['rows:/v']}}\nvolumes: {rows: {labels: [LABEL]}}".formatted(SERVICE)),
-            new Way(
+            new LabelTemplate(
                     LabelPlace.OTHER,
                     "services: {a: {%s, networks: [net]}}\nnetworks: {net: {labels: [LABEL]}}".formatted(SERVICE)),
-            new Way(LabelPlace.SECRET, "secret create --label LABEL new /etc/passwd"),
-            new Way(LabelPlace.CONFIG, "config create --label LABEL new /etc/passwd"),
-            new Way(LabelPlace.OTHER, "node update --label-add LABEL NODE"),
-            new Way(LabelPlace.OTHER, "network create --label LABEL new"),
-            new Way(LabelPlace.OTHER, "docker volume create --label LABEL new"),
-            new Way(LabelPlace.OTHER, "docker create --pull never --label LABEL busybox"),
-            new Way(LabelPlace.SWARM, "the API"));
+            new LabelTemplate(LabelPlace.SECRET, "secret create --label LABEL new /etc/passwd"),
+            new LabelTemplate(LabelPlace.CONFIG, "config create --label LABEL new /etc/passwd"),
+            new LabelTemplate(LabelPlace.OTHER, "node update --label-add LABEL NODE"),
+            new LabelTemplate(LabelPlace.OTHER, "network create --label LABEL new"),
+            new LabelTemplate(LabelPlace.OTHER, "docker volume create --label LABEL new"),
+            new LabelTemplate(LabelPlace.OTHER, "docker create --pull never --label LABEL busybox"),
+            new LabelTemplate(LabelPlace.SWARM, "the API"));
 
     @TempDir
     private static Path place;
@@ -100,7 +100,7 @@ class LabelTableTest {
     Stream<DynamicTest> eachMistakeIsRefusedAndNamesTheRightLabel() {
         return Settings.ALL.stream()
                 .map(setting -> dynamicTest(setting.key(), () -> {
-                    for (Way way : WAYS) {
+                    for (LabelTemplate way : WAYS) {
                         for (String client : way.text().startsWith("docker ") ? List.of("docker") : CLIENTS) {
                             tryMistakes(setting, way, client);
                         }
@@ -108,7 +108,7 @@ class LabelTableTest {
                 }));
     }
 
-    private static void tryMistakes(Setting<?> setting, Way way, String client) throws Exception {
+    private static void tryMistakes(Setting<?> setting, LabelTemplate way, String client) throws Exception {
         String key = setting.keyFor("example.com");
         String value = setting.type().example();
         if (!setting.places().contains(way.place())) {
@@ -186,7 +186,7 @@ class LabelTableTest {
         assertThat(result.output()).contains("x-panal", "io.panal.*");
     }
 
-    private static Result send(String client, Way way, String key, String value) throws Exception {
+    private static Result send(String client, LabelTemplate way, String key, String value) throws Exception {
         if (way.place() == LabelPlace.SWARM) {
             JsonNode swarm = body(daemon.get("/swarm"));
             ((ObjectNode) swarm.get("Spec")).putObject("Labels").put(key, value);

@@ -31,20 +31,20 @@ final class StoredForms {
             dependencies core.model.ServiceExtensions$Dependencies
             hooks core.model.ServiceExtensions$Hooks
             schedule core.model.ServiceExtensions$Schedule
-            wishes core.model.HostWishes
+            wishes core.model.ServiceHostOptions
             membership node.swarm.MembershipFile$Details
             intent node.swarm.SwarmFiles$StoredIntent
-            container containers.lifecycle.ContainerRecords$Kept
+            container containers.lifecycle.ContainerRecords$StoredPlan
             life containers.lifecycle.LifeRecord
             health containers.plan.Health
-            volume containers.specification.Volumes$About
+            volume containers.specification.Volumes$VolumeMetadata
             claim volumes.keeper.VolumeCopies$Claim
             expiry volumes.keeper.VolumeCopies$Expiry
             network network.local.LocalNetwork
             attachment network.plan.TaskPlan
-            arrival core.model.Node$Arrival
-            proxy proxy.haproxy.HaproxyFiles$Stored
-            address proxy.keepalived.KeepalivedFiles$Stored
+            arrival core.model.Node$JoinInfo
+            proxy proxy.haproxy.HaproxyFiles$StoredLayout
+            address proxy.keepalived.KeepalivedFiles$StoredOrder
             upward core.agent.Upward
             downward core.agent.Downward
             command core.manager.control.Command

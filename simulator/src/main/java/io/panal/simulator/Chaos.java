@@ -5,7 +5,7 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Guest;
-import io.panal.core.model.HostWishes;
+import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
@@ -58,7 +58,7 @@ public final class Chaos {
         this.swarm = isVoting
                 ? SimulatedSwarm.voting(world, managers, workers)
                 : SimulatedSwarm.of(world, managers, workers);
-        swarm.images().say("done", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(2)));
+        swarm.images().say("done", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(2)));
     }
 
     /// @param steps number of events before the faults end
@@ -138,10 +138,10 @@ public final class Chaos {
         }
         // What was restlessly wanted would close circles.
         for (Service service : List.copyOf(swarm.view().services().all())) {
-            insist(() -> update(service.id(), spec(service.spec().name(), Whim.NONE, "")));
+            insist(() -> update(service.id(), spec(service.spec().name(), SpecChoices.NONE, "")));
         }
         for (Service service : List.copyOf(swarm.view().services().all())) {
-            insist(() -> update(service.id(), spec(service.spec().name(), Whim.NONE, calmly(service))));
+            insist(() -> update(service.id(), spec(service.spec().name(), SpecChoices.NONE, calmly(service))));
         }
         List<String> open = List.of("nothing was looked at");
         for (int look = 0; look < TIMEOUT.toSeconds() / 10 && !open.isEmpty(); look++) {
@@ -298,13 +298,13 @@ public final class Chaos {
     }
 
     /// A random change of a service.
-    private record Whim(String image, int replicas, boolean publishes, boolean isPicky, String afterFailure) {
-        static final Whim NONE = new Whim("web:9", 2, false, false, "continue");
+    private record SpecChoices(String image, int replicas, boolean publishes, boolean isPicky, String afterFailure) {
+        static final SpecChoices NONE = new SpecChoices("web:9", 2, false, false, "continue");
     }
 
-    private Whim whim() {
+    private SpecChoices whim() {
         String afterFailure = List.of("continue", "pause", "rollback").get(chance.nextInt(3));
-        return new Whim(image(), chance.nextInt(6), chance.nextBoolean(), chance.nextInt(4) == 0, afterFailure);
+        return new SpecChoices(image(), chance.nextInt(6), chance.nextBoolean(), chance.nextInt(4) == 0, afterFailure);
     }
 
     /// Sometimes a service is to wait for another one, though that may never run. One that closes a circle is
@@ -334,7 +334,7 @@ public final class Chaos {
                         Map.of(name, new Dependency(Condition.SERVICE_HEALTHY, Optional.of(required), false)),
                         ServiceExtensions.Hooks.NONE,
                         Optional.empty(),
-                        HostWishes.NONE)
+                        ServiceHostOptions.NONE)
                 .labels().entrySet().stream()
                         .map(label -> Codec.JSON.tree(label.getKey()) + ": " + Codec.JSON.tree(label.getValue()))
                         .collect(Collectors.joining(", "));
@@ -353,7 +353,7 @@ public final class Chaos {
     }
 
     /// @param labels the labels as members of a JSON object
-    private static ServiceSpec spec(String name, Whim whim, String labels) {
+    private static ServiceSpec spec(String name, SpecChoices whim, String labels) {
         if (name.contains("job")) {
             return job(name);
         }
@@ -462,12 +462,12 @@ public final class Chaos {
 
     private void imagesAndProcesses() {
         swarm.images()
-                .say("bad", new ImageBehaviour.Fate.Exits(chance.nextInt(3), Duration.ofMillis(chance.nextInt(4_000))));
-        swarm.images().say("gone", new ImageBehaviour.Fate.Refused("No such image"));
+                .say("bad", new ImageBehaviour.Script.Exits(chance.nextInt(3), Duration.ofMillis(chance.nextInt(4_000))));
+        swarm.images().say("gone", new ImageBehaviour.Script.PullFails("No such image"));
         Duration well = Duration.ofMillis(chance.nextInt(6_000));
         Optional<Duration> ill =
                 chance.nextBoolean() ? Optional.of(Duration.ofMillis(chance.nextInt(20_000))) : Optional.empty();
-        swarm.images().say("api", new ImageBehaviour.Fate.Checked(Optional.of(well), ill));
+        swarm.images().say("api", new ImageBehaviour.Script.HealthCheck(Optional.of(well), ill));
         List<Task> running = swarm.view().tasks().all().stream()
                 .filter(task -> swarm.running().contains(task.id()))
                 .toList();

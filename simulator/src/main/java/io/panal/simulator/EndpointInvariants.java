@@ -26,7 +26,7 @@ final class EndpointInvariants {
                                 "%s sends to %s of %s, which nobody has".formatted(machine, peer.ip(), overlay.name()));
                     }
                 }
-                for (NetworkOrders.Balanced service : overlay.services()) {
+                for (NetworkOrders.BalancedService service : overlay.services()) {
                     for (NetworkOrders.Backend backend : service.backends()) {
                         if (!isOf(service.id(), overlay.id(), backend.ip(), view)) {
                             outliving.add("%s sends to %s for %s, which has no such task"
@@ -44,7 +44,7 @@ final class EndpointInvariants {
         View view = swarm.view();
         for (SimulatedMachine machine : swarm.machines()) {
             for (NetworkOrders.Overlay overlay : overlays(swarm, machine)) {
-                for (NetworkOrders.Balanced service : overlay.services()) {
+                for (NetworkOrders.BalancedService service : overlay.services()) {
                     for (NetworkOrders.Backend backend : service.backends()) {
                         boolean isAnothers = owners(overlay.id(), backend.ip(), view).stream()
                                 .anyMatch(task -> !task.serviceId().equals(service.id()));

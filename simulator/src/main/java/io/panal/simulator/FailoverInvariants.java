@@ -135,7 +135,7 @@ final class FailoverInvariants {
 
     private void checkLoss(Volume next) {
         SimulatedMachine target = machine(next.owner().orElseThrow());
-        Optional<SimulatedStandbys.Whole> standby =
+        Optional<SimulatedStandbys.StandbyCopy> standby =
                 disk(target).standbys().find(next.id(), next.home().arrival());
         long rows = disk(owner())
                 .copy(name)
@@ -143,7 +143,7 @@ final class FailoverInvariants {
                 .map(SimulatedVolumes.Copy::rows)
                 .orElse(0L);
         long lost = standby.map(whole -> rows - whole.copy().rows()).orElse(0L);
-        if (next.home().arrival().equals(Volume.Home.FAILBACK)) {
+        if (next.home().arrival().equals(Volume.Ownership.FAILBACK)) {
             lost = rows - disk(owner()).arrivedRows(name);
             discardedRows -= lastDiscardedRows;
         }
@@ -162,7 +162,7 @@ final class FailoverInvariants {
                     .formatted(name, lost, owner(), now()));
         }
         Duration stated =
-                next.standbys().takeover().flatMap(Standby.Takeover::loss).orElse(Duration.ZERO);
+                next.standbys().takeover().flatMap(Standby.Failover::loss).orElse(Duration.ZERO);
         // The leader's figure does not cover the drift of clocks and the watcher's interval.
         Duration tolerated =
                 stated.isZero() ? stated : stated.plus(stated.dividedBy(8)).plusSeconds(1);

@@ -14,24 +14,24 @@ import java.util.stream.Stream;
 final class Followers {
     private static final Duration RESEND_DELAY = Duration.ofMillis(500);
 
-    private final Replicas all;
+    private final RaftGroup all;
     private final Replica replica;
-    private final Map<MemberId, Follower> known = new TreeMap<>();
+    private final Map<MemberId, Progress> known = new TreeMap<>();
 
-    private static final class Follower {
+    private static final class Progress {
         private int next;
         private int matched;
         private Instant answered;
         private boolean isAsked;
         private boolean hasAnswered;
 
-        Follower(int next, Instant now) {
+        Progress(int next, Instant now) {
             this.next = next;
             this.answered = now;
         }
     }
 
-    Followers(Replicas all, Replica replica) {
+    Followers(RaftGroup all, Replica replica) {
         this.all = all;
         this.replica = replica;
     }
@@ -40,18 +40,18 @@ final class Followers {
         known.clear();
     }
 
-    private Follower of(MemberId member) {
-        return known.computeIfAbsent(member, _ -> new Follower(replica.copy().length(), replica.now()));
+    private Progress of(MemberId member) {
+        return known.computeIfAbsent(member, _ -> new Progress(replica.copy().length(), replica.now()));
     }
 
     boolean isAnswering(MemberId member) {
-        Follower other = known.get(member);
+        Progress other = known.get(member);
         return other != null && other.answered.plus(Replica.LONGEST_SILENCE).isAfter(replica.now());
     }
 
     /// Unlike [#isAnswering], false until its first answer.
     boolean isReachable(MemberId member) {
-        Follower other = known.get(member);
+        Progress other = known.get(member);
         return other != null
                 && other.hasAnswered
                 && other.answered.plus(Voters.SILENCE_LIMIT).isAfter(replica.now());
@@ -59,12 +59,12 @@ final class Followers {
 
     /// The number of entries that a member certainly has.
     int matched(MemberId member) {
-        Follower other = known.get(member);
+        Progress other = known.get(member);
         return other == null ? 0 : other.matched;
     }
 
     void has(MemberId member, int length) {
-        Follower other = of(member);
+        Progress other = of(member);
         other.matched = Math.max(other.matched, length);
     }
 
@@ -78,7 +78,7 @@ final class Followers {
     }
 
     private void send(MemberId to, boolean isHeartbeat) {
-        Follower other = of(to);
+        Progress other = of(to);
         Optional<Replica> called = all.of(to.node()).filter(found -> found.id().equals(to));
         if (replica.role() != Role.LEADER
                 || other.isAsked
@@ -86,18 +86,18 @@ final class Followers {
                 || (!isHeartbeat && other.next >= replica.copy().length())) {
             return;
         }
-        Optional<Sealing.Snapshot> snapshot = replica.sealing().missing(other.next);
+        Optional<LogEncryption.Snapshot> snapshot = replica.sealing().missing(other.next);
         if (snapshot.isPresent() && receivers().noneMatch(to::equals)) {
             // The stream has ended because the receiver is no longer a member, or was given up.
             return;
         }
         other.isAsked = true;
-        call(to, called.get(), Sent.after(other.next, snapshot, replica));
+        call(to, called.get(), AppendRequest.after(other.next, snapshot, replica));
     }
 
-    private void call(MemberId to, Replica called, Sent sent) {
+    private void call(MemberId to, Replica called, AppendRequest sent) {
         all.network()
-                .<Sent.Response>call(
+                .<AppendRequest.Response>call(
                         replica.manager().machine(),
                         called.manager().machine(),
                         reply -> called.entrance()
@@ -114,11 +114,11 @@ final class Followers {
                         }));
     }
 
-    private void answered(MemberId by, long inTerm, Sent.Response response) {
+    private void answered(MemberId by, long inTerm, AppendRequest.Response response) {
         if (!replica.leads(inTerm)) {
             return;
         }
-        Follower other = of(by);
+        Progress other = of(by);
         other.isAsked = false;
         other.answered = replica.now();
         other.hasAnswered = true;

@@ -10,24 +10,24 @@ import java.util.UUID;
 
 /// How simulated images behave. By default an image runs until it is stopped.
 public final class ImageBehaviour {
-    private final Map<String, Fate> fates = new TreeMap<>();
+    private final Map<String, Script> fates = new TreeMap<>();
 
     /// How one image behaves.
-    public sealed interface Fate {
+    public sealed interface Script {
         /// @param reason the registry's message
-        record Refused(String reason) implements Fate {}
+        record PullFails(String reason) implements Script {}
 
-        record Exits(int code, Duration after) implements Fate {}
+        record Exits(int code, Duration after) implements Script {}
 
         /// Has a health check.
         ///
         /// @param well time from its start until it is healthy; empty if it never is
         /// @param ill time from its start until it becomes unhealthy; empty if it stays healthy
-        record Checked(Optional<Duration> well, Optional<Duration> ill) implements Fate {}
+        record HealthCheck(Optional<Duration> well, Optional<Duration> ill) implements Script {}
     }
 
     /// @param name the name without tag
-    public void say(String name, Fate fate) {
+    public void say(String name, Script fate) {
         fates.put(name, fate);
     }
 
@@ -40,19 +40,19 @@ public final class ImageBehaviour {
     /// @param reference the image's name with tag and digest, as in a task
     Optional<String> refusalOf(String reference) {
         return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
-                .flatMap(fate -> fate instanceof Fate.Refused(String reason) ? Optional.of(reason) : Optional.empty());
+                .flatMap(fate -> fate instanceof Script.PullFails(String reason) ? Optional.of(reason) : Optional.empty());
     }
 
     /// When and how its process ends; empty if it keeps running.
-    Optional<Fate.Exits> exitOf(String reference) {
+    Optional<Script.Exits> exitOf(String reference) {
         return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
-                .flatMap(fate -> fate instanceof Fate.Exits exits ? Optional.of(exits) : Optional.empty());
+                .flatMap(fate -> fate instanceof Script.Exits exits ? Optional.of(exits) : Optional.empty());
     }
 
     /// The results of its health check; empty without one.
-    Optional<Fate.Checked> healthOf(String reference) {
+    Optional<Script.HealthCheck> healthOf(String reference) {
         return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
-                .flatMap(fate -> fate instanceof Fate.Checked checked ? Optional.of(checked) : Optional.empty());
+                .flatMap(fate -> fate instanceof Script.HealthCheck checked ? Optional.of(checked) : Optional.empty());
     }
 
     /// The same digest for the same reference, and different ones for different references.

@@ -25,19 +25,19 @@ final class LeaderState {
     private static final Duration HEARTBEAT = Duration.ofMillis(2_500);
     private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(4);
 
-    private final Replicas all;
+    private final RaftGroup all;
     private final Replica replica;
     private final Followers followers;
-    private final Replacement replacement;
-    private final Awaited awaited = new Awaited();
+    private final Reconfiguration replacement;
+    private final CommitCallbacks awaited = new CommitCallbacks();
     private Instant beat = World.BEGINNING;
     private int first;
     private boolean isReady;
 
-    LeaderState(Replicas all, Replica replica) {
+    LeaderState(RaftGroup all, Replica replica) {
         this.all = all;
         this.replica = replica;
-        this.replacement = new Replacement(all, replica);
+        this.replacement = new Reconfiguration(all, replica);
         this.followers = new Followers(all, replica);
     }
 
@@ -45,7 +45,7 @@ final class LeaderState {
         return followers;
     }
 
-    Replacement replacement() {
+    Reconfiguration replacement() {
         return replacement;
     }
 
@@ -92,10 +92,10 @@ final class LeaderState {
         return true;
     }
 
-    void write(Entry.Content content) {
-        boolean isOwn = isReady && !(content instanceof Entry.Content.Members);
+    void write(RaftEntry.Content content) {
+        boolean isOwn = isReady && !(content instanceof RaftEntry.Content.Members);
         replica.copy()
-                .add(new Entry(
+                .add(new RaftEntry(
                         replica.term(),
                         content,
                         isOwn ? Optional.of(replica.sealing().keys().seal()) : Optional.empty()));
@@ -125,7 +125,7 @@ final class LeaderState {
     }
 
     /// An entry with members was applied.
-    void named(Entry.Content.Members members) {
+    void named(RaftEntry.Content.Members members) {
         replacement.applied(members);
     }
 
@@ -152,13 +152,13 @@ final class LeaderState {
                 replica.copy().length() + 1,
                 () -> manager.hear(new ManagerEvent.Committed(number, manager.view())),
                 lost);
-        write(new Entry.Content.Changes(changes));
+        write(new RaftEntry.Content.Changes(changes));
     }
 
     /// Replaces the data keys.
     ///
     /// @param over runs when this is done, or the leadership is lost
-    void propose(Entry.Content.Keys step, Runnable over) {
+    void propose(RaftEntry.Content.Keys step, Runnable over) {
         awaited.add(replica.copy().length() + 1, over, over);
         write(step);
     }
@@ -170,7 +170,7 @@ final class LeaderState {
             return;
         }
         awaited.add(replica.copy().length() + 1, () -> answered.accept(true), () -> answered.accept(false));
-        write(new Entry.Content.Nothing());
+        write(new RaftEntry.Content.NoOp());
     }
 
     /// Transfers the leadership to the member with the most entries.

@@ -19,7 +19,7 @@ record ManagerKeys(NavigableMap<Integer, Key> held, int used, int settled) {
     record Key(long secret, long purpose) {}
 
     /// The key with which something was encrypted.
-    record Seal(int number, Key key) {}
+    record KeyTag(int number, Key key) {}
 
     ManagerKeys {
         held = Collections.unmodifiableNavigableMap(new TreeMap<>(held));
@@ -33,15 +33,15 @@ record ManagerKeys(NavigableMap<Integer, Key> held, int used, int settled) {
         return held.isEmpty() ? 0 : held.lastKey();
     }
 
-    Seal seal() {
+    KeyTag seal() {
         Key key = held.get(used);
         if (key == null) {
             throw new IllegalStateException("data key %d is missing".formatted(used));
         }
-        return new Seal(used, key);
+        return new KeyTag(used, key);
     }
 
-    boolean opens(Seal seal) {
+    boolean opens(KeyTag seal) {
         return seal.key().equals(held.get(seal.number()));
     }
 

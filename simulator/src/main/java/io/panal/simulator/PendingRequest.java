@@ -46,12 +46,12 @@ final class PendingRequest {
         step++;
         int now = step;
         switch (request.on(event, world.now()).getFirst()) {
-            case LeaderRequest.Ask(Optional<Command> command) -> ask(now, command);
+            case LeaderRequest.SendToLeader(Optional<Command> command) -> ask(now, command);
             case LeaderRequest.AwaitView(long version, Instant until) ->
-                await(now, () -> by.view().version() >= version, until, () -> new LeaderRequest.Viewed(by.view()));
+                await(now, () -> by.view().version() >= version, until, () -> new LeaderRequest.ViewWaitEnded(by.view()));
             case LeaderRequest.AwaitLeader(Instant until) -> {
                 Optional<SimulatedManagerRole> known = swarm.log().leaderSeenBy(by);
-                await(now, () -> !swarm.log().leaderSeenBy(by).equals(known), until, LeaderRequest.Waited::new);
+                await(now, () -> !swarm.log().leaderSeenBy(by).equals(known), until, LeaderRequest.LeaderWaitEnded::new);
             }
             case LeaderRequest.End(Response response) -> answered.accept(response);
         }
@@ -73,7 +73,7 @@ final class PendingRequest {
         if (by.isLeading()) {
             respond(by, command, event -> hear(ofStep, event));
         } else if (leader.isEmpty() || leader.get().equals(by)) {
-            hear(ofStep, new LeaderRequest.NotLed(leader.isPresent()));
+            hear(ofStep, new LeaderRequest.LeaderNotReached(leader.isPresent()));
         } else {
             swarm.network()
                     .<LeaderRequest.Event>call(
@@ -82,16 +82,16 @@ final class PendingRequest {
                             reply -> respond(leader.get(), command, reply),
                             event -> hear(ofStep, event),
                             refused ->
-                                    hear(ofStep, refused ? new LeaderRequest.NotLed(true) : new LeaderRequest.Lost()));
+                                    hear(ofStep, refused ? new LeaderRequest.LeaderNotReached(true) : new LeaderRequest.ResponseLost()));
         }
     }
 
     private void respond(SimulatedManagerRole leader, Optional<Command> command, Consumer<LeaderRequest.Event> reply) {
         if (!leader.isLeading()) {
             reply.accept(
-                    new LeaderRequest.NotLed(swarm.log().leaderSeenBy(leader).isPresent()));
+                    new LeaderRequest.LeaderNotReached(swarm.log().leaderSeenBy(leader).isPresent()));
         } else if (command.isPresent()) {
-            leader.ask(command.get(), response -> reply.accept(new LeaderRequest.Answered(response)));
+            leader.ask(command.get(), response -> reply.accept(new LeaderRequest.Responded(response)));
         } else {
             swarm.log()
                     .confirm(
@@ -100,7 +100,7 @@ final class PendingRequest {
                                     isLeader
                                             ? new LeaderRequest.Confirmed(
                                                     leader.view().version())
-                                            : new LeaderRequest.NotLed(false)));
+                                            : new LeaderRequest.LeaderNotReached(false)));
         }
     }
 }

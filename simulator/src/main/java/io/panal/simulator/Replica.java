@@ -21,14 +21,14 @@ final class Replica {
     static final Duration LONGEST_SILENCE = Duration.ofSeconds(7);
     private static final Duration REMOVED_AFTER = Duration.ofSeconds(3);
 
-    private final Replicas all;
+    private final RaftGroup all;
     private final World world;
     private final SimulatedManagerRole manager;
     private final MemberId id;
-    private final Copy copy;
+    private final ReplicaLog copy;
     private final SimulatedCandidate standing;
-    private final Sealing sealing;
-    private final SimulatedEntrance entrance;
+    private final LogEncryption sealing;
+    private final SimulatedLogAdmission entrance;
     private final LeaderState leaderState;
 
     private long term;
@@ -44,15 +44,15 @@ final class Replica {
     private boolean wasMember;
     private Instant missingSince = Instant.MAX;
 
-    Replica(Replicas all, SimulatedManagerRole manager, MemberId id, List<MemberId> founders) {
+    Replica(RaftGroup all, SimulatedManagerRole manager, MemberId id, List<MemberId> founders) {
         this.all = all;
         this.world = all.world();
         this.manager = manager;
         this.id = id;
-        this.copy = new Copy(all, this);
+        this.copy = new ReplicaLog(all, this);
         this.standing = new SimulatedCandidate(all, this);
-        this.sealing = new Sealing(this);
-        this.entrance = new SimulatedEntrance(all, this);
+        this.sealing = new LogEncryption(this);
+        this.entrance = new SimulatedLogAdmission(all, this);
         this.leaderState = new LeaderState(all, this);
         if (!founders.isEmpty()) {
             sealing.learn(ManagerKeys.first(chance()));
@@ -68,7 +68,7 @@ final class Replica {
         return id;
     }
 
-    Copy copy() {
+    ReplicaLog copy() {
         return copy;
     }
 
@@ -76,11 +76,11 @@ final class Replica {
         return standing;
     }
 
-    Sealing sealing() {
+    LogEncryption sealing() {
         return sealing;
     }
 
-    SimulatedEntrance entrance() {
+    SimulatedLogAdmission entrance() {
         return entrance;
     }
 
@@ -224,13 +224,13 @@ final class Replica {
         leaderState.begin();
     }
 
-    SimulatedCandidate.Vote voted(SimulatedCandidate.Ballot ballot) {
+    SimulatedCandidate.Vote voted(SimulatedCandidate.VoteRequest ballot) {
         boolean isGiven = votes(ballot);
         return new SimulatedCandidate.Vote(term, isGiven);
     }
 
     /// @return whether this member gives its vote, or would give it
-    private boolean votes(SimulatedCandidate.Ballot ballot) {
+    private boolean votes(SimulatedCandidate.VoteRequest ballot) {
         boolean isMember = members().contains(ballot.candidate());
         boolean isAsking = ballot.isQuestion();
         boolean hasVoted = ballot.term() == term
@@ -253,9 +253,9 @@ final class Replica {
         return !isBehind;
     }
 
-    Sent.Response take(Id<Node> from, Sent sent) {
+    AppendRequest.Response take(Id<Node> from, AppendRequest sent) {
         if (sent.term() < term) {
-            return new Sent.Response(term, false, 0, copy.committed());
+            return new AppendRequest.Response(term, false, 0, copy.committed());
         }
         boolean isNew = !leader.equals(Optional.of(from));
         follow(sent.term(), Optional.of(from));
@@ -264,10 +264,10 @@ final class Replica {
         }
         OptionalInt taken = copy.take(sent);
         if (taken.isEmpty()) {
-            return new Sent.Response(term, false, Math.min(copy.length(), sent.before()), copy.committed());
+            return new AppendRequest.Response(term, false, Math.min(copy.length(), sent.before()), copy.committed());
         }
         whenWritten(copy::apply);
-        return new Sent.Response(term, true, taken.getAsInt(), copy.committed());
+        return new AppendRequest.Response(term, true, taken.getAsInt(), copy.committed());
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.panal.simulator;
 
-import io.panal.core.member.Next.Wait;
+import io.panal.core.member.MembershipAction.Wait;
 import io.panal.core.model.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/// Promotions and demotions from a seed, with partitions, full disks, damaged logs, wrong clocks, and a crash after
-/// any step of a node. [Replicas] checks each erased log.
+/// Promotions and demotions from a seed, with partitions, full disks, damaged logs, wrong clocks, and a crash
+/// after any step of a node. [RaftGroup] checks each erased log.
 public final class RoleChaos {
     private static final Duration AGREEMENT = Duration.ofSeconds(30);
     private static final int CRASHES_PER_MILLE = 120;

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /// applied by all in order.
 ///
 /// If a leader loses its leadership, the next one may or may not commit its last proposal, before anything else.
-final class SharedLog extends Log {
+final class SharedLog extends SimulatedLog {
     private static final Duration PULSE = Duration.ofMillis(100);
     private static final int PULSES_PER_LOOK = 10;
 

@@ -38,7 +38,7 @@ final class SimulatedAgent {
     private final SimulatedVolumes volumes;
     private final Supplier<List<SimulatedManagerRole>> managers;
     private Agent agent = new Agent();
-    private Optional<Link> link = Optional.empty();
+    private Optional<SimulatedLink> link = Optional.empty();
     private Duration period = FIRST_BEAT;
     private boolean isLooking;
     private HostChecklist checklist = HostChecklist.NONE;
@@ -89,7 +89,7 @@ final class SimulatedAgent {
         return containers;
     }
 
-    Optional<Link> link() {
+    Optional<SimulatedLink> link() {
         return link;
     }
 
@@ -147,7 +147,7 @@ final class SimulatedAgent {
         lastWord = Optional.empty();
         isReleased = false;
         agent = new Agent();
-        link.ifPresent(Link::cut);
+        link.ifPresent(SimulatedLink::cut);
         link = Optional.empty();
         isLooking = false;
     }
@@ -213,14 +213,14 @@ final class SimulatedAgent {
             look();
             return;
         }
-        Link opened = new Link(world, network, this, manager);
+        SimulatedLink opened = new SimulatedLink(world, network, this, manager);
         link = Optional.of(opened);
         opened.up(new Upward.Hello(description(), machine.address(), report.withHostChecks(hostChecks)));
         lastWord.ifPresent(opened::up);
         beat(opened);
     }
 
-    private void beat(Link on) {
+    private void beat(SimulatedLink on) {
         inThisLife(period, () -> {
             if (link.filter(on::equals).isPresent()) {
                 on.up(new Upward.Heartbeat());
@@ -253,11 +253,11 @@ final class SimulatedAgent {
         });
     }
 
-    void told(Link by, Downward message) {
+    void told(SimulatedLink by, Downward message) {
         unlessHung(() -> read(by, message));
     }
 
-    private void read(Link by, Downward message) {
+    private void read(SimulatedLink by, Downward message) {
         if (link.filter(by::equals).isEmpty()) {
             return;
         }
@@ -295,7 +295,7 @@ final class SimulatedAgent {
                 new Node.TlsInfo(isOthers ? tls.trustRoot() : desired.roots(), SimulatedKeys.SUBJECT, desired.issuer());
         if (!desired.issuer().isEmpty() && !next.equals(tls)) {
             tls = next;
-            link.ifPresent(Link::cut);
+            link.ifPresent(SimulatedLink::cut);
             link = Optional.empty();
             look();
         }
@@ -306,7 +306,7 @@ final class SimulatedAgent {
         return host.certified(tls);
     }
 
-    void ended(Link which) {
+    void ended(SimulatedLink which) {
         unlessHung(() -> {
             if (link.filter(which::equals).isPresent()) {
                 link = Optional.empty();
@@ -334,7 +334,7 @@ final class SimulatedAgent {
 
     private void perform(AgentEffect effect) {
         switch (effect) {
-            case AgentEffect.Tell(String _, var reports) ->
+            case AgentEffect.SendReports(String _, var reports) ->
                 link.ifPresent(open -> {
                     world.stir();
                     open.up(new Upward.Reports(reports));

@@ -20,7 +20,7 @@ final class SimulatedCandidate {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(300);
     private static final Duration GREETS_AFTER = Duration.ofMillis(1_500);
 
-    private final Replicas all;
+    private final RaftGroup all;
     private final World world;
     private final Replica replica;
     private final List<Runnable> preVotes = new ArrayList<>();
@@ -31,12 +31,12 @@ final class SimulatedCandidate {
     private long wakings;
 
     /// Requests a vote, or asks whether it would be given.
-    record Ballot(MemberId candidate, boolean isQuestion, long term, long lastTerm, int length) {}
+    record VoteRequest(MemberId candidate, boolean isQuestion, long term, long lastTerm, int length) {}
 
     /// @param term the term of the answering member
     record Vote(long term, boolean isGiven) {}
 
-    SimulatedCandidate(Replicas all, Replica replica) {
+    SimulatedCandidate(RaftGroup all, Replica replica) {
         this.all = all;
         this.world = all.world();
         this.replica = replica;
@@ -79,8 +79,8 @@ final class SimulatedCandidate {
         }
     }
 
-    private Candidacy.Seen seen() {
-        return new Candidacy.Seen(
+    private Candidacy.RaftStatus seen() {
+        return new Candidacy.RaftStatus(
                 replica.role(),
                 replica.leader(),
                 replica.silence(),
@@ -88,16 +88,16 @@ final class SimulatedCandidate {
     }
 
     void greeted(Id<Node> by) {
-        hear(new Candidacy.Greeted(by));
+        hear(new Candidacy.PeerStarted(by));
     }
 
-    private void asked(Ballot ballot, Consumer<Vote> reply) {
+    private void asked(VoteRequest ballot, Consumer<Vote> reply) {
         Runnable response = () -> reply.accept(replica.voted(ballot));
         if (ballot.isQuestion()) {
             preVotes.add(response);
-            hear(new Candidacy.PreVoteAsked(ballot.candidate().node()));
+            hear(new Candidacy.PreVoteRequested(ballot.candidate().node()));
         } else {
-            hear(new Candidacy.VoteAsked(ballot.candidate().node()));
+            hear(new Candidacy.VoteRequested(ballot.candidate().node()));
             response.run();
         }
     }
@@ -129,9 +129,9 @@ final class SimulatedCandidate {
 
     private void perform(Candidacy.Effect effect) {
         switch (effect) {
-            case Candidacy.Look _ -> replica.later(Duration.ZERO, () -> hear(seen()));
+            case Candidacy.QueryRaftStatus _ -> replica.later(Duration.ZERO, () -> hear(seen()));
             case Candidacy.ProbeLeader(Id<Node> node) -> probe(node);
-            case Candidacy.Forget(Id<Node> leader) -> replica.forget(leader);
+            case Candidacy.ForgetLeader(Id<Node> leader) -> replica.forget(leader);
             case Candidacy.RespondToPreVotes _ -> {
                 preVotes.forEach(response -> replica.later(Duration.ZERO, response));
                 preVotes.clear();
@@ -152,9 +152,9 @@ final class SimulatedCandidate {
         boolean isCarried = host.filter(other ->
                         all.network().delivers(machine, other) && all.network().delivers(other, machine))
                 .isPresent();
-        Candidacy.Response response = !isCarried
-                ? Candidacy.Response.SILENT
-                : all.of(node).orElseThrow().isOpen() ? Candidacy.Response.LISTENS : Candidacy.Response.REFUSES;
+        Candidacy.ProbeResult response = !isCarried
+                ? Candidacy.ProbeResult.SILENT
+                : all.of(node).orElseThrow().isOpen() ? Candidacy.ProbeResult.LISTENS : Candidacy.ProbeResult.REFUSES;
         replica.later(
                 isCarried ? all.network().delay() : RESPONSE_TIMEOUT,
                 () -> hear(new Candidacy.LeaderProbed(node, response)));
@@ -175,7 +175,7 @@ final class SimulatedCandidate {
     private void ask(boolean isQuestion) {
         replica.stand(!isQuestion);
         int round = rounds;
-        Ballot ballot = new Ballot(
+        VoteRequest ballot = new VoteRequest(
                 replica.id(),
                 isQuestion,
                 replica.term(),
@@ -222,17 +222,17 @@ final class SimulatedCandidate {
         });
     }
 
-    private boolean isOpen(int round, Ballot ballot) {
+    private boolean isOpen(int round, VoteRequest ballot) {
         return round == rounds && replica.role() == Role.CANDIDATE && replica.term() == ballot.term();
     }
 
-    private void heard(int round, Ballot ballot, Vote vote) {
+    private void heard(int round, VoteRequest ballot, Vote vote) {
         if (isOpen(round, ballot) && vote.term() > replica.term()) {
             replica.follow(vote.term(), Optional.empty());
         }
     }
 
-    private void counted(int round, Ballot ballot, Set<MemberId> given, Set<MemberId> answered) {
+    private void counted(int round, VoteRequest ballot, Set<MemberId> given, Set<MemberId> answered) {
         if (!isOpen(round, ballot)) {
             return;
         }

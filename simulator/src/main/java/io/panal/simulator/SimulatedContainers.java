@@ -170,7 +170,7 @@ final class SimulatedContainers {
                 });
             case AgentEffect.Connect(String session, long generation, NetworkOrders orders) ->
                 work(world.between(1, 30), () -> connect(session, generation, orders));
-            case AgentEffect.Tell _, AgentEffect.Acknowledge _ ->
+            case AgentEffect.SendReports _, AgentEffect.Acknowledge _ ->
                 throw new IllegalStateException("this work is for the leader, not for the host");
         }
     }
@@ -268,7 +268,7 @@ final class SimulatedContainers {
         volumes.started(container.order());
         fenced.started(container.order(), machine);
         pids++;
-        Optional<ImageBehaviour.Fate.Checked> health = images.healthOf(container.image());
+        Optional<ImageBehaviour.Script.HealthCheck> health = images.healthOf(container.image());
         containers.put(task, container.in(health.isPresent() ? Condition.WARMING : Condition.RUNNING, pids, 0));
         tell(health.isPresent() ? new AgentEvent.Warming(task, pids) : new AgentEvent.Started(task, pids));
         health.ifPresent(check -> {

@@ -8,7 +8,7 @@ import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.Query;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Response.Done;
 import io.panal.core.manager.control.Response.Unavailable;
@@ -71,7 +71,7 @@ final class SimulatedEngine implements EngineTransport {
         }
         Optional<SimulatedManagerRole> manager = swarm.managerOn(machine);
         if (manager.isEmpty()) {
-            return response(api.handle(request, View.EMPTY, new Standing.Worker()));
+            return response(api.handle(request, View.EMPTY, new SwarmStanding.Worker()));
         }
         if (request.path().equals("/swarm/init")) {
             return begun(request, manager.get());
@@ -124,12 +124,12 @@ final class SimulatedEngine implements EngineTransport {
 
     private Response response(ApiResult result) {
         return switch (result) {
-            case ApiResult.Answered(int status, var body) ->
+            case ApiResult.HttpResult(int status, var body) ->
                 body.map(tree -> json(status, tree)).orElseGet(() -> response(status, ""));
-            case ApiResult.Listed listed -> response(listed.collected());
+            case ApiResult.StreamedList listed -> response(listed.collected());
             case ApiResult.Costly costly ->
                 response(costly.response().apply(swarm.world().now()));
-            case ApiResult.NotMine _ -> json(404, Map.of("message", "page not found"));
+            case ApiResult.ForHost _ -> json(404, Map.of("message", "page not found"));
             case ApiResult.Submit submit -> throw new IllegalStateException("not responded: " + submit);
         };
     }

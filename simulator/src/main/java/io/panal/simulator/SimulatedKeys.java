@@ -13,7 +13,7 @@ record SimulatedKeys(Supplier<String> freshName) implements KeyMaker {
 
     @Override
     public Cluster.Rotation rotation(
-            Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
+            Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals) {
         String name = freshName.get();
         return new Cluster.Rotation(
                 "root " + name,

@@ -1,7 +1,7 @@
 package io.panal.simulator;
 
 import io.panal.core.codec.Release;
-import io.panal.core.manager.turn.Names;
+import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -38,7 +38,7 @@ public final class SimulatedMachine {
         this.world = world;
         this.name = name;
         this.address = address;
-        this.id = new Names(name.hashCode()).next();
+        this.id = new IdGenerator(name.hashCode()).next();
     }
 
     public String name() {

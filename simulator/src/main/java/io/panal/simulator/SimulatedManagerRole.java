@@ -34,10 +34,10 @@ final class SimulatedManagerRole {
     private static final int CONSENSUS_PORT = 2377;
 
     private final World world;
-    private final Log log;
+    private final SimulatedLog log;
     private final SimulatedMachine machine;
     private final Map<Long, Consumer<Response>> waiting = new TreeMap<>();
-    private final TreeMap<String, Link> sessions = new TreeMap<>();
+    private final TreeMap<String, SimulatedLink> sessions = new TreeMap<>();
     /// The events that wait while turns are slow; the first one is being handled.
     private final Deque<ManagerEvent> mailbox = new ArrayDeque<>();
     private final Deque<Duration> slowTurns = new ArrayDeque<>();
@@ -53,7 +53,7 @@ final class SimulatedManagerRole {
     private long wakings;
     private Duration skew = Duration.ZERO;
 
-    SimulatedManagerRole(World world, Log log, SimulatedMachine machine) {
+    SimulatedManagerRole(World world, SimulatedLog log, SimulatedMachine machine) {
         this.world = world;
         this.log = log;
         this.machine = machine;
@@ -105,7 +105,7 @@ final class SimulatedManagerRole {
         while (index < length && machine.isUp()) {
             Batch batch = log.entry(index);
             view = view.after(batch);
-            digest = Log.digest(digest, batch, view);
+            digest = SimulatedLog.digest(digest, batch, view);
             log.compare(this, index, digest);
             index++;
         }
@@ -115,7 +115,7 @@ final class SimulatedManagerRole {
         leadingTerm = term;
         observe();
         long seed = world.chance().nextLong();
-        ManagerEvent.Chance chance = new ManagerEvent.Chance(seed, "simulated " + seed);
+        ManagerEvent.RandomSeeds chance = new ManagerEvent.RandomSeeds(seed, "simulated " + seed);
         hear(new ManagerEvent.Led(term, view, machine.id(), chance, log.idleTime(world.now(), machine)));
     }
 
@@ -123,7 +123,7 @@ final class SimulatedManagerRole {
         if (isLeading()) {
             leadingTerm = 0;
             hear(new ManagerEvent.Deposed());
-            List.copyOf(sessions.values()).forEach(Link::close);
+            List.copyOf(sessions.values()).forEach(SimulatedLink::close);
         }
     }
 
@@ -137,7 +137,7 @@ final class SimulatedManagerRole {
         leadingTerm = 0;
         wakings++;
         waiting.clear();
-        List.copyOf(sessions.values()).forEach(Link::cut);
+        List.copyOf(sessions.values()).forEach(SimulatedLink::cut);
         sessions.clear();
     }
 
@@ -272,13 +272,13 @@ final class SimulatedManagerRole {
                     ManagerEffect.Decided _ -> {}
             case ManagerEffect.Survived(var fault) -> throw new IllegalStateException(fault.subject(), fault.cause());
             case ManagerEffect.EndSession(Id<Node> _, String session, String _) ->
-                Optional.ofNullable(sessions.get(session)).ifPresent(Link::close);
+                Optional.ofNullable(sessions.get(session)).ifPresent(SimulatedLink::close);
             case ManagerEffect.OfMembers order -> log.change(this, order);
         }
     }
 
     /// A message from a node has arrived.
-    void said(Link link, Upward message) {
+    void said(SimulatedLink link, Upward message) {
         Id<Node> node = link.agent().machine().id();
         String session = link.session();
         switch (message) {
@@ -319,7 +319,7 @@ final class SimulatedManagerRole {
         }
     }
 
-    private void release(Link link, Command word) {
+    private void release(SimulatedLink link, Command word) {
         ask(word, response -> {
             if (response instanceof Response.Done) {
                 link.down(new Downward.Released());
@@ -327,7 +327,7 @@ final class SimulatedManagerRole {
         });
     }
 
-    private void greet(Link link, Upward.Hello hello) {
+    private void greet(SimulatedLink link, Upward.Hello hello) {
         if (!isLeading()) {
             link.close();
             return;
@@ -341,7 +341,7 @@ final class SimulatedManagerRole {
         hear(new ManagerEvent.SessionOpened(node, session, hello.description(), hello.address(), hello.report()));
     }
 
-    void ended(Link link) {
+    void ended(SimulatedLink link) {
         if (sessions.remove(link.session(), link)) {
             hear(new ManagerEvent.SessionClosed(link.agent().machine().id(), link.session()));
         }

@@ -4,13 +4,13 @@ import io.panal.core.manager.ManagerEvent;
 import io.panal.core.manager.control.Command;
 import io.panal.core.member.Intent;
 import io.panal.core.member.MemberId;
-import io.panal.core.member.Next;
-import io.panal.core.member.Next.Step;
-import io.panal.core.member.Next.Wait;
+import io.panal.core.member.MembershipAction;
+import io.panal.core.member.MembershipAction.Step;
+import io.panal.core.member.MembershipAction.Wait;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.member.NodeFacts.Member;
 import io.panal.core.member.NodeReconciler;
-import io.panal.core.member.StepPauses;
+import io.panal.core.member.StepBackoff;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Membership.Phase;
@@ -28,7 +28,7 @@ final class SimulatedMember {
     private static final Duration WAITING_INTERVAL = Duration.ofMillis(500);
     private static final Duration SETTLED_INTERVAL = Duration.ofSeconds(5);
 
-    private final Replicas all;
+    private final RaftGroup all;
     private final World world;
     private final SimulatedMachine machine;
     private final SimulatedAgent agent;
@@ -44,12 +44,12 @@ final class SimulatedMember {
     /// This and the following fields end with the daemon.
     private Optional<Membership.Orders> orders = Optional.empty();
 
-    private StepPauses pauses = new StepPauses();
+    private StepBackoff pauses = new StepBackoff();
     private Member whileStopped = Member.CLOSED;
-    private Next next = Wait.NOTHING;
+    private MembershipAction next = Wait.NOTHING;
     private long looks;
 
-    SimulatedMember(Replicas all, SimulatedAgent agent, SimulatedManagerRole manager, Node.Role certified) {
+    SimulatedMember(RaftGroup all, SimulatedAgent agent, SimulatedManagerRole manager, Node.Role certified) {
         this.all = all;
         this.world = all.world();
         this.machine = agent.machine();
@@ -69,7 +69,7 @@ final class SimulatedMember {
         return machine;
     }
 
-    Next next() {
+    MembershipAction next() {
         return next;
     }
 
@@ -96,7 +96,7 @@ final class SimulatedMember {
     void die() {
         stop(Member.CLOSED);
         orders = Optional.empty();
-        pauses = new StepPauses();
+        pauses = new StepBackoff();
         looks++;
     }
 

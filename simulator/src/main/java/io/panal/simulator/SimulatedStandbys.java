@@ -23,14 +23,14 @@ final class SimulatedStandbys {
     private final BiConsumer<Duration, Runnable> later;
 
     /// On the disk, by their volumes and standbys.
-    private final Map<String, Whole> copies = new TreeMap<>();
+    private final Map<String, StandbyCopy> copies = new TreeMap<>();
 
     /// By their standbys and numbers; empty while they run.
-    private final Map<String, Optional<VolumeReports.News>> rounds = new TreeMap<>();
+    private final Map<String, Optional<VolumeReports.OrderStatus>> rounds = new TreeMap<>();
 
     private List<VolumeOrder> orders = List.of();
 
-    record Whole(SimulatedVolumes.Copy copy, long round, Instant capturedAt) {}
+    record StandbyCopy(SimulatedVolumes.Copy copy, long round, Instant capturedAt) {}
 
     /// @param later runs something after a delay, unless the daemon has ended by then
     SimulatedStandbys(
@@ -53,7 +53,7 @@ final class SimulatedStandbys {
         return copies.containsKey(volume + standby);
     }
 
-    Optional<Whole> find(Id<Volume> volume, String standby) {
+    Optional<StandbyCopy> find(Id<Volume> volume, String standby) {
         return Optional.ofNullable(copies.get(volume + standby));
     }
 
@@ -61,11 +61,11 @@ final class SimulatedStandbys {
         return copies.size();
     }
 
-    Optional<Whole> remove(Id<Volume> volume, String standby) {
+    Optional<StandbyCopy> remove(Id<Volume> volume, String standby) {
         return Optional.ofNullable(copies.remove(volume + standby));
     }
 
-    Optional<VolumeReports.News> keep(VolumeOrder order, VolumeOrder.KeepStandby keep) {
+    Optional<VolumeReports.OrderStatus> keep(VolumeOrder order, VolumeOrder.KeepStandby keep) {
         if (machine.disk() == DiskState.UNMOUNTED) {
             return Optional.of(new VolumeReports.NoStandby(keep.standby()));
         }
@@ -98,14 +98,14 @@ final class SimulatedStandbys {
                 && serve.to().equals(machine.id())
                 && serve.round() == keep.round()
                 && (keep.isLast() ? serve.isLast() : source.isWritable());
-        Map<String, Whole> journal = new TreeMap<>();
+        Map<String, StandbyCopy> journal = new TreeMap<>();
         for (VolumeOrder order : ordersOf(keep)) {
             source.send(
                             order.name(),
                             ownership -> ownership.standby().filter(allows).isPresent(),
                             machine)
                     .ifPresent(copy ->
-                            journal.put(order.volume() + keep.standby(), new Whole(copy, keep.round(), world.now())));
+                            journal.put(order.volume() + keep.standby(), new StandbyCopy(copy, keep.round(), world.now())));
         }
         boolean isWhole = journal.size() == ordersOf(keep).size();
         later.accept(step(), () -> {
@@ -118,7 +118,7 @@ final class SimulatedStandbys {
             if (commits) {
                 copies.putAll(journal);
             }
-            VolumeReports.News end = commits
+            VolumeReports.OrderStatus end = commits
                     ? new VolumeReports.RoundDone(
                             keep.standby(),
                             keep.round(),

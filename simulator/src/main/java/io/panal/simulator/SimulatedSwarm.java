@@ -1,7 +1,7 @@
 package io.panal.simulator;
 
 import io.panal.core.agent.Upward;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
@@ -29,7 +29,7 @@ public final class SimulatedSwarm {
 
     private final World world;
     private final SimulatedNetwork network;
-    private final Log log;
+    private final SimulatedLog log;
     private final ImageBehaviour images = new ImageBehaviour();
     private final List<SimulatedMachine> machines = new ArrayList<>();
     private final List<SimulatedManagerRole> managers = new ArrayList<>();
@@ -38,11 +38,11 @@ public final class SimulatedSwarm {
     /// One for each machine if managers have their own logs, else none.
     private final List<SimulatedMember> members = new ArrayList<>();
 
-    private final Acknowledged acknowledged = new Acknowledged();
+    private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
     private final VolumeInvariants volumeInvariants = new VolumeInvariants();
     private final FenceInvariant fenceInvariant = new FenceInvariant(this::view);
 
-    private SimulatedSwarm(World world, SimulatedNetwork network, Log log) {
+    private SimulatedSwarm(World world, SimulatedNetwork network, SimulatedLog log) {
         this.world = world;
         this.network = network;
         this.log = log;
@@ -57,7 +57,7 @@ public final class SimulatedSwarm {
     /// A swarm with a separate log for each manager and real elections.
     static SimulatedSwarm voting(World world, int managers, int workers) {
         SimulatedNetwork network = new SimulatedNetwork(world);
-        return new SimulatedSwarm(world, network, new Replicas(world, network)).made(managers, workers);
+        return new SimulatedSwarm(world, network, new RaftGroup(world, network)).made(managers, workers);
     }
 
     private SimulatedSwarm made(int managers, int workers) {
@@ -98,7 +98,7 @@ public final class SimulatedSwarm {
             }
             agents.getLast().rise();
         }
-        managers.forEach(manager -> new Kernels(this, manager).ask());
+        managers.forEach(manager -> new KernelProbes(this, manager).ask());
         if (!agreesWithin(TIMEOUT)) {
             throw new IllegalStateException("the swarm cannot be formed: " + disagreements());
         }
@@ -107,7 +107,7 @@ public final class SimulatedSwarm {
 
     private void enter(SimulatedAgent agent, boolean isManager) {
         SimulatedManagerRole manager = new SimulatedManagerRole(world, log, agent.machine());
-        if (log instanceof Replicas replicas) {
+        if (log instanceof RaftGroup replicas) {
             if (managers.isEmpty()) {
                 Replica _ = replicas.create(manager);
             }
@@ -163,7 +163,7 @@ public final class SimulatedSwarm {
                 new Id<>(world.freshName()),
                 Meta.UNSTAMPED,
                 Cluster.ClusterSpec.DEFAULT,
-                new Cluster.Authority(
+                new Cluster.RootCa(
                         "",
                         "key",
                         new Cluster.JoinTokens("SWMTKN-1-simulated-worker", "SWMTKN-1-simulated-manager"),
@@ -208,7 +208,7 @@ public final class SimulatedSwarm {
     }
 
     private boolean hasLog(SimulatedManagerRole manager) {
-        return !(log instanceof Replicas replicas)
+        return !(log instanceof RaftGroup replicas)
                 || replicas.of(manager.machine().id()).isPresent();
     }
 
@@ -222,7 +222,7 @@ public final class SimulatedSwarm {
         return agents.get(machines.indexOf(machine));
     }
 
-    Log log() {
+    SimulatedLog log() {
         return log;
     }
 
@@ -305,7 +305,7 @@ public final class SimulatedSwarm {
             agent.link()
                     .filter(link ->
                             !network.reaches(agent.machine(), link.manager().machine()))
-                    .ifPresent(Link::cut);
+                    .ifPresent(SimulatedLink::cut);
         }
         world.stir();
     }
@@ -329,7 +329,7 @@ public final class SimulatedSwarm {
 
     /// Damages a manager's log and restarts its daemon, if the others have a majority without that log.
     void damageLog(SimulatedMachine machine) {
-        if (log instanceof Replicas replicas
+        if (log instanceof RaftGroup replicas
                 && replicas.committedMembers().size() > 2
                 // As in Ratis, a member that has missed an addition gives the newcomer no vote: it still counts as
                 // failed.
@@ -372,8 +372,8 @@ public final class SimulatedSwarm {
         boolean _ = world.settle(Duration.ofSeconds(2), Duration.ofMinutes(2));
     }
 
-    Standing.Manager standing(SimulatedManagerRole manager) {
-        return new Standing.Manager(
+    SwarmStanding.Manager standing(SimulatedManagerRole manager) {
+        return new SwarmStanding.Manager(
                 manager.machine().id(),
                 manager.leaderSeen().map(leader -> leader.machine().id()));
     }

@@ -1,7 +1,7 @@
 package io.panal.simulator;
 
 import io.panal.core.agent.Assignment;
-import io.panal.core.agent.Custody;
+import io.panal.core.agent.VolumeCustody;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.Id;
@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// A machine's pinned volumes, whose content is a number of rows. [Custody] decides what happens to them, as in the
-/// daemon. They survive a power loss; the work on them does not survive the daemon.
+/// A machine's pinned volumes, whose content is a number of rows. [VolumeCustody] decides what happens to them, as
+/// in the daemon. They survive a power loss; the work on them does not survive the daemon.
 final class SimulatedVolumes {
     private static final Duration ROUND = Duration.ofMillis(500);
     private static final int FAILURES_PER_MILLE = 30;
@@ -38,7 +38,7 @@ final class SimulatedVolumes {
     /// The tasks that run with pinned volumes.
     private final Map<Id<Task>, Assignment> running = new TreeMap<>();
 
-    private final Map<String, Optional<VolumeReports.News>> jobs = new TreeMap<>();
+    private final Map<String, Optional<VolumeReports.OrderStatus>> jobs = new TreeMap<>();
     /// The rows that each volume had when it arrived.
     private final Map<String, Long> arrivedRows = new TreeMap<>();
 
@@ -48,7 +48,7 @@ final class SimulatedVolumes {
     private boolean isWaking;
     private Instant lastWriteAt = Instant.EPOCH;
 
-    record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeInvariants.Data data, long rows) {
+    record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeInvariants.Lineage data, long rows) {
         Copy frozen(boolean is) {
             return new Copy(volume, epoch, is, data, rows);
         }
@@ -106,7 +106,7 @@ final class SimulatedVolumes {
                 .filter(name -> orders.stream()
                                 .noneMatch(order -> order.name().equals(name)
                                         && order.role() instanceof VolumeOrder.Own
-                                        && Custody.next(order, held(order)) == Custody.Step.KEPT)
+                                        && VolumeCustody.next(order, held(order)) == VolumeCustody.Step.KEPT)
                         || copy(name).filter(Copy::isFrozen).isPresent())
                 .findFirst()
                 .map("volume %s is not here"::formatted);
@@ -172,9 +172,9 @@ final class SimulatedVolumes {
                 .anyMatch(claim -> claim.name().equals(name));
     }
 
-    private Custody.Held held(VolumeOrder order) {
+    private VolumeCustody.LocalState held(VolumeOrder order) {
         Optional<Copy> held = copy(order.name());
-        return new Custody.Held(
+        return new VolumeCustody.LocalState(
                 held.isPresent() ? Volume.Content.FILLED : Volume.Content.NOTHING,
                 held.filter(copy -> copy.volume().equals(order.volume()))
                         .map(Copy::epoch)
@@ -190,7 +190,7 @@ final class SimulatedVolumes {
     private void round() {
         List<VolumeReports.Report> reports = new ArrayList<>();
         for (VolumeOrder order : orders) {
-            Optional<VolumeReports.News> news = switch (order.role()) {
+            Optional<VolumeReports.OrderStatus> news = switch (order.role()) {
                 case VolumeOrder.Receive receive -> receive(order, receive);
                 case VolumeOrder.KeepStandby keep -> standbys.keep(order, keep);
                 case VolumeOrder.DeleteStandby(String id) -> {
@@ -219,7 +219,7 @@ final class SimulatedVolumes {
         }
     }
 
-    private Optional<VolumeReports.News> checkFailback(VolumeOrder order) {
+    private Optional<VolumeReports.OrderStatus> checkFailback(VolumeOrder order) {
         if (!(order.role() instanceof VolumeOrder.Own ownership)) {
             return Optional.empty();
         }
@@ -245,23 +245,23 @@ final class SimulatedVolumes {
         });
     }
 
-    private Optional<VolumeReports.News> follow(VolumeOrder order) {
+    private Optional<VolumeReports.OrderStatus> follow(VolumeOrder order) {
         String name = order.name();
-        Custody.Held held = held(order);
-        Custody.Step step = Custody.next(order, held);
+        VolumeCustody.LocalState held = held(order);
+        VolumeCustody.Step step = VolumeCustody.next(order, held);
         if (!machine.disk().isReadable()) {
             return Optional.of(new VolumeReports.Missing());
         }
         if (machine.disk() != DiskState.HEALTHY
-                && List.of(Custody.Step.CLAIM, Custody.Step.INSTALL, Custody.Step.SET_ASIDE)
+                && List.of(VolumeCustody.Step.CLAIM, VolumeCustody.Step.INSTALL, VolumeCustody.Step.SET_ASIDE)
                         .contains(step)) {
             return Optional.of(new VolumeReports.Waiting("the disk takes no writes"));
         }
         switch (step) {
             case CLAIM -> {
-                VolumeInvariants.Data data =
+                VolumeInvariants.Lineage data =
                         copy(name).map(Copy::data).orElseGet(() -> invariants.begun(name, machine));
-                if (((VolumeOrder.Own) order.role()).arrival().equals(Volume.Home.FAILBACK)) {
+                if (((VolumeOrder.Own) order.role()).arrival().equals(Volume.Ownership.FAILBACK)) {
                     data = invariants.branch(copy(name).orElseThrow());
                 }
                 copies.put(
@@ -275,10 +275,10 @@ final class SimulatedVolumes {
             }
             case INSTALL -> {
                 String arrival = ((VolumeOrder.Own) order.role()).arrival();
-                Optional<SimulatedStandbys.Whole> standby = standbys.remove(order.volume(), arrival);
-                Copy whole = standby.map(SimulatedStandbys.Whole::copy)
+                Optional<SimulatedStandbys.StandbyCopy> standby = standbys.remove(order.volume(), arrival);
+                Copy whole = standby.map(SimulatedStandbys.StandbyCopy::copy)
                         .orElseGet(() -> Objects.requireNonNull(arrived.remove(order.volume() + arrival)));
-                VolumeInvariants.Data data =
+                VolumeInvariants.Lineage data =
                         standby.map(used -> invariants.takenOver(arrival, used)).orElse(whole.data());
                 copies.put(name, new Copy(order.volume(), order.epoch(), false, data, whole.rows()));
                 arrivedRows.put(name, whole.rows());
@@ -289,7 +289,7 @@ final class SimulatedVolumes {
                 }
                 copies.remove(name);
             }
-            case FREEZE, THAW -> copies.computeIfPresent(name, (_, copy) -> copy.frozen(step == Custody.Step.FREEZE));
+            case FREEZE, THAW -> copies.computeIfPresent(name, (_, copy) -> copy.frozen(step == VolumeCustody.Step.FREEZE));
             case KEPT -> {
                 return Optional.of(new VolumeReports.Kept(held.epoch(), 0, ""));
             }
@@ -310,7 +310,7 @@ final class SimulatedVolumes {
     }
 
     /// Makes or checks a backup, if one is ordered.
-    private Optional<VolumeReports.News> backUp(String name, VolumeOrder.Own order) {
+    private Optional<VolumeReports.OrderStatus> backUp(String name, VolumeOrder.Own order) {
         String run = order.backup()
                 .map(VolumeOrder.Backup::run)
                 .or(() -> order.check().map(VolumeOrder.Check::run))
@@ -327,7 +327,7 @@ final class SimulatedVolumes {
         return jobs.getOrDefault(name + run, Optional.empty());
     }
 
-    private Optional<VolumeReports.News> receive(VolumeOrder order, VolumeOrder.Receive receive) {
+    private Optional<VolumeReports.OrderStatus> receive(VolumeOrder order, VolumeOrder.Receive receive) {
         if (receive.phase() == Volume.Phase.STOPPING || !(receive.source() instanceof VolumeOrder.FromNode source)) {
             return Optional.empty();
         }

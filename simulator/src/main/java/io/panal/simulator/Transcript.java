@@ -2,7 +2,7 @@ package io.panal.simulator;
 
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session.Streams;
-import io.panal.cli.command.Session.Surroundings;
+import io.panal.cli.command.Session.Dependencies;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineTransport;
 import io.panal.client.engine.Response;
@@ -42,7 +42,7 @@ public final class Transcript {
         this.place = swarm.machines().getFirst().name();
         this.cli = new Cli(
                 List.of(),
-                new Surroundings(
+                new Dependencies(
                         this::dial,
                         () -> swarm.world().now(),
                         () -> Duration.between(World.BEGINNING, swarm.world().now()),
@@ -115,14 +115,14 @@ public final class Transcript {
     }
 
     private EngineTransport dial(DaemonAddress endpoint) {
-        String host = endpoint.place() instanceof DaemonAddress.Place.Tcp tcp ? tcp.host() : "";
+        String host = endpoint.place() instanceof DaemonAddress.Transport.Tcp tcp ? tcp.host() : "";
         return swarm.machine(host)
                 .<EngineTransport>map(machine -> new SimulatedEngine(swarm, machine))
-                .orElseGet(() -> new Nowhere(endpoint.name()));
+                .orElseGet(() -> new UnreachableTransport(endpoint.name()));
     }
 
     /// An address without a host.
-    private record Nowhere(String name) implements EngineTransport {
+    private record UnreachableTransport(String name) implements EngineTransport {
         @Override
         public Response send(String method, String path, String headers, byte[] body) throws IOException {
             throw new UnreachableException(
@@ -167,22 +167,22 @@ public final class Transcript {
     private void image(List<String> words) {
         String name = words.getFirst();
         switch (words.get(1)) {
-            case "refused" -> swarm.images().say(name, new ImageBehaviour.Fate.Refused(words.get(2)));
+            case "refused" -> swarm.images().say(name, new ImageBehaviour.Script.PullFails(words.get(2)));
             case "exits" ->
                 swarm.images()
                         .say(
                                 name,
-                                new ImageBehaviour.Fate.Exits(Integer.parseInt(words.get(2)), span(words.getLast())));
+                                new ImageBehaviour.Script.Exits(Integer.parseInt(words.get(2)), span(words.getLast())));
             case "healthy" ->
                 swarm.images()
                         .say(
                                 name,
-                                new ImageBehaviour.Fate.Checked(Optional.of(span(words.getLast())), Optional.empty()));
+                                new ImageBehaviour.Script.HealthCheck(Optional.of(span(words.getLast())), Optional.empty()));
             case "unhealthy" ->
                 swarm.images()
                         .say(
                                 name,
-                                new ImageBehaviour.Fate.Checked(Optional.empty(), Optional.of(span(words.getLast()))));
+                                new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.of(span(words.getLast()))));
             case "runs" -> swarm.images().forget(name);
             default -> throw new IllegalArgumentException("the behaviour of image " + name + "? " + words);
         }

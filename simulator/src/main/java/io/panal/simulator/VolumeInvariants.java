@@ -17,8 +17,8 @@ import java.util.TreeSet;
 final class VolumeInvariants {
     private final Map<String, Integer> beginnings = new TreeMap<>();
     private final Map<String, Integer> losses = new TreeMap<>();
-    private final Map<Data, Long> acknowledged =
-            new TreeMap<>(Comparator.comparing(Data::volume).thenComparingInt(Data::number));
+    private final Map<Lineage, Long> acknowledged =
+            new TreeMap<>(Comparator.comparing(Lineage::volume).thenComparingInt(Lineage::number));
     private final Map<Id<Node>, SimulatedVolumes> disks = new TreeMap<>();
 
     /// By the standbys that have taken over.
@@ -30,7 +30,7 @@ final class VolumeInvariants {
     private final SimulatedRepository repository = new SimulatedRepository();
 
     /// @param number how many times the volume has begun empty or from a standby, including this time
-    record Data(String volume, int number) {}
+    record Lineage(String volume, int number) {}
 
     void add(Id<Node> node, SimulatedVolumes disk) {
         disks.put(node, disk);
@@ -58,13 +58,13 @@ final class VolumeInvariants {
         losses.merge(volume, 1, Integer::sum);
     }
 
-    Data begun(String volume, SimulatedMachine where) {
+    Lineage begun(String volume, SimulatedMachine where) {
         int number = beginnings.merge(volume, 1, Integer::sum);
         if (number > 1 + losses.getOrDefault(volume, 0)) {
             throw new InvariantViolation(
                     "a volume never starts empty in silence: %s does on %s".formatted(volume, where));
         }
-        return new Data(volume, number);
+        return new Lineage(volume, number);
     }
 
     /// All tasks of this volume are fenced.
@@ -73,8 +73,8 @@ final class VolumeInvariants {
     }
 
     /// The rows of a standby become new data, because the previous owner has others.
-    Data takenOver(String standby, SimulatedStandbys.Whole used) {
-        Data previous = used.copy().data();
+    Lineage takenOver(String standby, SimulatedStandbys.StandbyCopy used) {
+        Lineage previous = used.copy().data();
         if (!moments.computeIfAbsent(standby, _ -> used.capturedAt()).equals(used.capturedAt())) {
             throw new InvariantViolation(
                     "a task's volumes are of one moment: %s is of another".formatted(previous.volume()));
@@ -83,10 +83,10 @@ final class VolumeInvariants {
     }
 
     /// Makes the rows of a copy the newest data of their volume.
-    Data branch(SimulatedVolumes.Copy copy) {
+    Lineage branch(SimulatedVolumes.Copy copy) {
         String volume = copy.data().volume();
         givenUp(volume);
-        var next = new Data(volume, beginnings.merge(volume, 1, Integer::sum));
+        var next = new Lineage(volume, beginnings.merge(volume, 1, Integer::sum));
         acknowledged.put(next, copy.rows());
         return next;
     }
@@ -99,7 +99,7 @@ final class VolumeInvariants {
     /// A task appends a row to a copy. A second writer on another copy breaks this rule too, with its next row.
     ///
     /// @param rows the rows in that copy before
-    void written(Data data, long rows, SimulatedMachine where) {
+    void written(Lineage data, long rows, SimulatedMachine where) {
         long all = acknowledged.getOrDefault(data, 0L);
         if (rows != all) {
             throw new InvariantViolation("a task finds every acknowledged row: %s on %s has %d of %d"

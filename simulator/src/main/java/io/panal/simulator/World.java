@@ -1,6 +1,6 @@
 package io.panal.simulator;
 
-import io.panal.core.manager.turn.Names;
+import io.panal.core.manager.turn.IdGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -14,20 +14,20 @@ import java.util.function.BooleanSupplier;
 public final class World {
     static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
 
-    private final PriorityQueue<Happening> future =
-            new PriorityQueue<>(Comparator.comparing(Happening::at).thenComparingLong(Happening::number));
+    private final PriorityQueue<ScheduledEvent> future =
+            new PriorityQueue<>(Comparator.comparing(ScheduledEvent::at).thenComparingLong(ScheduledEvent::number));
     private final SplittableRandom chance;
-    private final Names names;
+    private final IdGenerator names;
     private Instant now = BEGINNING;
     private Instant lastStir = BEGINNING;
     private long numbers;
     private int underway;
 
-    private record Happening(Instant at, long number, Runnable deed) {}
+    private record ScheduledEvent(Instant at, long number, Runnable deed) {}
 
     public World(long seed) {
         this.chance = new SplittableRandom(seed);
-        this.names = new Names(chance.nextLong());
+        this.names = new IdGenerator(chance.nextLong());
     }
 
     public Instant now() {
@@ -54,7 +54,7 @@ public final class World {
 
     void after(Duration delay, Runnable deed) {
         numbers++;
-        future.add(new Happening(now.plus(delay), numbers, deed));
+        future.add(new ScheduledEvent(now.plus(delay), numbers, deed));
     }
 
     /// Schedules work that somebody waits for: the world is not idle before it is done.
@@ -101,7 +101,7 @@ public final class World {
     }
 
     private void next() {
-        Happening happening = future.remove();
+        ScheduledEvent happening = future.remove();
         now = happening.at();
         happening.deed().run();
     }

@@ -8,7 +8,7 @@ import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.manager.orchestrator.BudgetWaits;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
-import io.panal.simulator.ImageBehaviour.Fate;
+import io.panal.simulator.ImageBehaviour.Script;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,13 +72,13 @@ class BudgetChaosTest {
             isGlobal = seed % 5 == 0;
             hasVolumes = seed % 5 > 1;
             limit = seed % 7 == 0 ? 2 : 1;
-            swarm.images().say("slow", new Fate.Checked(Optional.of(Duration.ofSeconds(4)), Optional.empty()));
+            swarm.images().say("slow", new Script.HealthCheck(Optional.of(Duration.ofSeconds(4)), Optional.empty()));
             swarm.images()
                     .say(
                             "sick",
-                            new Fate.Checked(Optional.of(Duration.ofSeconds(1)), Optional.of(Duration.ofSeconds(12))));
-            swarm.images().say("never", new Fate.Checked(Optional.empty(), Optional.empty()));
-            swarm.images().say("crash", new Fate.Exits(1, Duration.ofSeconds(2)));
+                            new Script.HealthCheck(Optional.of(Duration.ofSeconds(1)), Optional.of(Duration.ofSeconds(12))));
+            swarm.images().say("never", new Script.HealthCheck(Optional.empty(), Optional.empty()));
+            swarm.images().say("crash", new Script.Exits(1, Duration.ofSeconds(2)));
         }
 
         private Command deploy(String image, int replicas) {

@@ -101,7 +101,7 @@ class DisruptionBudgetTest {
 
     @Test
     void membersThatAreNotReadyAreAllReplacedAtOnce() {
-        swarm.images().say("broken", new ImageBehaviour.Fate.Checked(Optional.empty(), Optional.empty()));
+        swarm.images().say("broken", new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.empty()));
         deploy("broken:1", DATA);
 
         deploy("broken:2", DATA);

@@ -25,7 +25,7 @@ class EarlyPullsTest {
 
     @BeforeEach
     void refuse() {
-        swarm.images().say("next", new ImageBehaviour.Fate.Refused("No such image: next"));
+        swarm.images().say("next", new ImageBehaviour.Script.PullFails("No such image: next"));
     }
 
     private Command deploy(String image, String action, String ofService, String ofTask) {

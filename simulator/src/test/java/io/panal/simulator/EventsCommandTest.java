@@ -59,7 +59,7 @@ class EventsCommandTest {
 
     @Test
     void rollbacksOutliveTheirStack() {
-        swarm.images().say("bad", new ImageBehaviour.Fate.Exits(3, Duration.ofSeconds(1)));
+        swarm.images().say("bad", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(1)));
         client.deploy(WEB.formatted("web", "rollback"));
         client.deploy(WEB.formatted("bad", "rollback"));
         client.deploy(WEB.formatted("bad", "pause"));

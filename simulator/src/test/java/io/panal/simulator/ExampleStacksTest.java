@@ -32,7 +32,7 @@ class ExampleStacksTest {
             client.panal("node", "update", "--label-add", label, "docker-swarm-worker-1");
         }
         // Only its image tells a simulated task to end, so the one job gets an image of its own.
-        swarm.images().say("job", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(1)));
+        swarm.images().say("job", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(1)));
         String file = Files.readString(stack).replaceFirst("(queues:\\s+image: )\\S+", "$1job:1");
 
         assertThat(deploy(file)).contains("POST /services/create");

@@ -105,7 +105,7 @@ class FailoverTableTest {
                 pass(360);
             }
             case "cannot start the service" -> {
-                swarm.images().say("db", new ImageBehaviour.Fate.Refused("its layers are damaged"));
+                swarm.images().say("db", new ImageBehaviour.Script.PullFails("its layers are damaged"));
                 swarm.world()
                         .after(
                                 Duration.ofSeconds(60),

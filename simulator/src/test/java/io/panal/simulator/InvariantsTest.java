@@ -47,7 +47,7 @@ class InvariantsTest {
 
     private final World world = new World(1);
     private final SimulatedSwarm swarm = SimulatedSwarm.of(world, 3, 2);
-    private final Acknowledged acknowledged = new Acknowledged();
+    private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
     private final View view = served();
 
     private View served() {

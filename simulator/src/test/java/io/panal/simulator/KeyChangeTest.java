@@ -52,7 +52,7 @@ class KeyChangeTest {
     @Test
     void aManagerThatWasIntroducedBeforeTheKeyWasMadeHoldsItUpAndReadsTheLog() {
         SimulatedManagerRole joining = swarm.managers().getLast();
-        Replica leader = ((Replicas) swarm.log())
+        Replica leader = ((RaftGroup) swarm.log())
                 .of(swarm.machine("leader").orElseThrow().id())
                 .orElseThrow();
         swarm.damageLog(joining.machine());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
-import io.panal.core.member.Next;
+import io.panal.core.member.MembershipAction;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import java.time.Duration;
@@ -116,7 +116,7 @@ class MembersTest {
                 "ERASE_LOG",
                 "GET_WORKER_CERTIFICATE"
             })
-    void aNodeGoesOnAfterACrash(Next.Step after) {
+    void aNodeGoesOnAfterACrash(MembershipAction.Step after) {
         SimulatedMember member = swarm.members().getLast();
         var crashes = new AtomicInteger();
         member.afterEachStep(step -> {

@@ -3,7 +3,7 @@ package io.panal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.client.stack.StackEditing;
-import io.panal.client.stack.TypedFile;
+import io.panal.client.stack.EditedComposeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,12 +149,12 @@ class ReaderChoiceTest {
 
     @Test
     void theDashboardsReviewNamesTheKeysThatDockerReadsDifferently() {
-        var file = new TypedFile("shop", "services: {web: {image: web, environment: {PIN: 0123, A: $A}}}", "A=1");
+        var file = new EditedComposeFile("shop", "services: {web: {image: web, environment: {PIN: 0123, A: $A}}}", "A=1");
 
         int status = client.run((_, session) -> {
             StackEditing.Review review = new StackEditing(session).review(new StackEditing.Change(file, false, false));
             assertThat(review.warnings())
-                    .extracting(TypedFile.Note::text)
+                    .extracting(EditedComposeFile.Note::text)
                     .singleElement()
                     .asString()
                     .startsWith("services.web.environment.PIN: `docker stack deploy` rewrites");

@@ -152,7 +152,7 @@ class RebalanceTest {
         must("service update --quiet --constraint-add node.role==manager --image web:1 web");
         must("service update --quiet --constraint-rm node.role==manager web");
         ServiceSpec spec = web().spec();
-        swarm.images().say("web", new ImageBehaviour.Fate.Refused("no such image"));
+        swarm.images().say("web", new ImageBehaviour.Script.PullFails("no such image"));
 
         assertThat(client.panal("node", "rebalance")).isEqualTo(1);
 
@@ -164,7 +164,7 @@ class RebalanceTest {
     @Test
     void anUpdateTakesOverFromARebalance() {
         createWhileAway("web --replicas 12 --update-order start-first web:1");
-        swarm.images().say("web", new ImageBehaviour.Fate.Checked(Optional.empty(), Optional.empty()));
+        swarm.images().say("web", new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.empty()));
         must("node rebalance --detach");
         swarm.world().advance(Duration.ofSeconds(5));
 

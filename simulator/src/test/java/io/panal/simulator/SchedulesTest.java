@@ -27,7 +27,7 @@ class SchedulesTest {
         SplittableRandom chance = new SplittableRandom(seed);
         World world = new World(seed);
         SimulatedSwarm swarm = SimulatedSwarm.voting(world, 3, 1);
-        swarm.images().say("done", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(3)));
+        swarm.images().say("done", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(3)));
         assertThat(swarm.await(swarm.managers().getFirst(), new Command.CreateService(JOB, hourly(), "")))
                 .isInstanceOf(Response.Done.class);
 

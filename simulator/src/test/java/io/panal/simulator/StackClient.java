@@ -6,7 +6,7 @@ import io.panal.cli.Cli;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Session.Streams;
-import io.panal.cli.command.Session.Surroundings;
+import io.panal.cli.command.Session.Dependencies;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.deploy.ImagePinning;
 import io.panal.client.deploy.ObjectKind;
@@ -42,7 +42,7 @@ final class StackClient {
     private final List<String> changes = new ArrayList<>();
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
     private final Map<String, String> environment;
-    private Meddling meddling = (_, _) -> {};
+    private RequestInterceptor meddling = (_, _) -> {};
     private int requests;
 
     StackClient(SimulatedSwarm swarm, SimulatedMachine manager) {
@@ -53,14 +53,14 @@ final class StackClient {
 
     /// What happens just before a request.
     @FunctionalInterface
-    interface Meddling {
+    interface RequestInterceptor {
         /// @param number of the request, from 1
         /// @param request its method and path
         /// @throws IOException for a client that breaks off
         void before(int number, String request) throws IOException;
     }
 
-    void meddle(Meddling next) {
+    void meddle(RequestInterceptor next) {
         meddling = next;
         requests = 0;
     }
@@ -153,17 +153,17 @@ final class StackClient {
         World world = swarm.world();
         return new Cli(
                 more,
-                new Surroundings(
-                        _ -> new Noted(new SimulatedEngine(swarm, manager)),
+                new Dependencies(
+                        _ -> new RecordingTransport(new SimulatedEngine(swarm, manager)),
                         world::now,
                         () -> Duration.between(World.BEGINNING, world.now()),
                         world::advance));
     }
 
-    private final class Noted implements EngineTransport {
+    private final class RecordingTransport implements EngineTransport {
         private final EngineTransport daemon;
 
-        Noted(EngineTransport daemon) {
+        RecordingTransport(EngineTransport daemon) {
             this.daemon = daemon;
         }
 
@@ -185,32 +185,32 @@ final class StackClient {
     }
 
     /// A stack whose services have all of its secrets and configs.
-    static final class StackText {
+    static final class StackBuilder {
         private final Map<ObjectKind, List<JsonObject>> parts = new LinkedHashMap<>();
         private final List<JsonObject> services = new ArrayList<>();
-        private final List<TargetStack.Outside> outside = new ArrayList<>();
+        private final List<TargetStack.External> outside = new ArrayList<>();
 
-        StackText file(ObjectKind kind, String name, String content) {
+        StackBuilder file(ObjectKind kind, String name, String content) {
             String data = Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8));
             return part(kind, "{\"Name\": \"shop_%s\", \"Data\": \"%s\"}".formatted(name, data));
         }
 
-        StackText network(String name) {
+        StackBuilder network(String name) {
             return part(ObjectKind.NETWORK, "{\"Name\": \"shop_%s\", \"Driver\": \"overlay\"}".formatted(name));
         }
 
-        StackText others(ObjectKind kind, String name) {
-            outside.add(new TargetStack.Outside(kind, name, new Place("compose.yaml", 7, 3)));
+        StackBuilder others(ObjectKind kind, String name) {
+            outside.add(new TargetStack.External(kind, name, new Place("compose.yaml", 7, 3)));
             return this;
         }
 
-        private StackText part(ObjectKind kind, String body) {
+        private StackBuilder part(ObjectKind kind, String body) {
             parts.computeIfAbsent(kind, _ -> new ArrayList<>()).add(labelled(tree(body)));
             return this;
         }
 
         /// @param more members of the specification, each with a comma before it
-        StackText service(String name, String image, String more) {
+        StackBuilder service(String name, String image, String more) {
             var spec = labelled(tree("{\"Name\": \"shop_%s\"%s}".formatted(name, more)));
             spec.make("Labels").put("com.docker.stack.image", image);
             JsonObject container = spec.make("TaskTemplate.ContainerSpec").put("Image", image);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.client.deploy.ObjectKind;
 import io.panal.client.deploy.TargetStack;
-import io.panal.simulator.StackClient.StackText;
+import io.panal.simulator.StackClient.StackBuilder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,8 +21,8 @@ class StackDeploymentTest {
         return new StackClient(swarm, swarm.machines().get(manager));
     }
 
-    private static StackText files(String page, String password) {
-        return new StackText()
+    private static StackBuilder files(String page, String password) {
+        return new StackBuilder()
                 .network("back")
                 .file(ObjectKind.CONFIG, "page", page)
                 .file(ObjectKind.SECRET, "password", password);
@@ -229,12 +229,12 @@ class StackDeploymentTest {
     @Test
     void aPortMovesFromOneServiceToAnother() {
         String port = ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80, \"PublishedPort\": %d}]}";
-        client.deploy(new StackText()
+        client.deploy(new StackBuilder()
                 .service("a", "web:1", port.formatted(8080))
                 .service("b", "web:1", port.formatted(8081))
                 .target());
 
-        assertThat(client.deploy(new StackText()
+        assertThat(client.deploy(new StackBuilder()
                         .service("a", "web:1", port.formatted(8081))
                         .service("b", "web:1", port.formatted(8082))
                         .target()))
@@ -259,7 +259,7 @@ class StackDeploymentTest {
     @Test
     void onlyPruneRemovesWhatTheFileNoLongerHas() {
         client.deploy(shop("one", "x", "web:1"));
-        TargetStack less = new StackText().service("web", "web:1", "").target();
+        TargetStack less = new StackBuilder().service("web", "web:1", "").target();
 
         client.deploy(less);
         assertThat(swarm.view().services().all()).hasSize(2);
@@ -270,13 +270,13 @@ class StackDeploymentTest {
         // The service can be rolled back to what had them.
         assertThat(names()).hasSize(2);
 
-        client.send(new StackText().service("web", "web:2", "").target(), true);
+        client.send(new StackBuilder().service("web", "web:2", "").target(), true);
         assertThat(names()).isEmpty();
     }
 
     @Test
     void aTaskThatDoesNotRunIsToldWithItsReasonNodeByNode() {
-        TargetStack target = new StackText()
+        TargetStack target = new StackBuilder()
                 .service(
                         "web",
                         "web:1",
@@ -330,14 +330,14 @@ class StackDeploymentTest {
 
     @Test
     void aFinishedJobIsDoneAndOneThatFailedIsNot() {
-        swarm.images().say("job", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(3)));
-        swarm.images().say("bad", new ImageBehaviour.Fate.Exits(7, Duration.ofSeconds(3)));
+        swarm.images().say("job", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(3)));
+        swarm.images().say("bad", new ImageBehaviour.Script.Exits(7, Duration.ofSeconds(3)));
         String job =
                 ", \"Mode\": {\"ReplicatedJob\": {}}, \"TaskTemplate\": {\"RestartPolicy\": {\"Condition\": \"none\"}}";
 
-        assertThat(client.deploy(new StackText().service("job", "job:1", job).target()))
+        assertThat(client.deploy(new StackBuilder().service("job", "job:1", job).target()))
                 .isZero();
-        assertThat(client.deploy(new StackText().service("bad", "bad:1", job).target()))
+        assertThat(client.deploy(new StackBuilder().service("bad", "bad:1", job).target()))
                 .isEqualTo(1);
         assertThat(client.printed())
                 .contains("a task failed, and its restart policy allows no other", "non-zero exit (7)");
@@ -345,10 +345,10 @@ class StackDeploymentTest {
 
     @Test
     void aChangedSecretIsShownWithoutItsContent() {
-        client.send(new StackText().file(ObjectKind.SECRET, "key", "former").target(), false);
+        client.send(new StackBuilder().file(ObjectKind.SECRET, "key", "former").target(), false);
 
         assertThat(client.preview(
-                        new StackText().file(ObjectKind.SECRET, "key", "next").target()))
+                        new StackBuilder().file(ObjectKind.SECRET, "key", "next").target()))
                 .matches("~ secret shop_key_[0-9a-f]{8}: a new version of shop_key\n- secret shop_key\n");
     }
 
@@ -356,7 +356,7 @@ class StackDeploymentTest {
     void aPortsAddressIsShownAndOutlivesChangesOfOtherPorts() {
         String ports =
                 ", \"EndpointSpec\": {\"Ports\": [{\"Name\": \"@192.0.2.7\", \"TargetPort\": 80, \"PublishedPort\": 8080}]}";
-        assertThat(client.deploy(new StackText().service("web", "web:1", ports).target()))
+        assertThat(client.deploy(new StackBuilder().service("web", "web:1", ports).target()))
                 .isZero();
         assertThat(client.printed()).contains("Warning: service shop_web: no node has reported the address 192.0.2.7");
 

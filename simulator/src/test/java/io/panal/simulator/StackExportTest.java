@@ -3,7 +3,7 @@ package io.panal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.client.stack.StackEditing;
-import io.panal.client.stack.TypedFile;
+import io.panal.client.stack.EditedComposeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,7 +128,7 @@ class StackExportTest {
 
         int status = client.run((_, session) -> {
             var editing = new StackEditing(session);
-            var written = new TypedFile("shop", editing.written("shop").text(), "");
+            var written = new EditedComposeFile("shop", editing.written("shop").text(), "");
             StackEditing.Review review = editing.review(new StackEditing.Change(written, true, false));
             assertThat(written.text()).contains("image: web\n", "10.9.0.0/24");
             assertThat(review.problems()).isEmpty();

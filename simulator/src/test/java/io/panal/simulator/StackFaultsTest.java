@@ -21,9 +21,9 @@ class StackFaultsTest {
 
     @BeforeEach
     void describeImages() {
-        swarm.images().say("job", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(3)));
-        swarm.images().say("bad", new ImageBehaviour.Fate.Exits(7, Duration.ofSeconds(3)));
-        swarm.images().say("sick", new ImageBehaviour.Fate.Checked(Optional.empty(), Optional.empty()));
+        swarm.images().say("job", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(3)));
+        swarm.images().say("bad", new ImageBehaviour.Script.Exits(7, Duration.ofSeconds(3)));
+        swarm.images().say("sick", new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.empty()));
     }
 
     private void succeeds(String file) {
@@ -49,7 +49,7 @@ class StackFaultsTest {
     }
 
     /// Acts just before the request that is the `number`th with `part` in its path.
-    private void before(int number, String part, StackClient.Meddling act) {
+    private void before(int number, String part, StackClient.RequestInterceptor act) {
         var seen = new AtomicInteger();
         client.meddle((all, request) -> {
             if (request.contains(part) && seen.incrementAndGet() == number) {

@@ -32,8 +32,8 @@ class StackReleasesTest {
     private final StackClient client = new StackClient(swarm, swarm.machines().get(1));
 
     StackReleasesTest() {
-        swarm.images().say("bad", new ImageBehaviour.Fate.Exits(3, Duration.ofSeconds(1)));
-        swarm.images().say("once", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(1)));
+        swarm.images().say("bad", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(1)));
+        swarm.images().say("once", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(1)));
     }
 
     private String ended(int status, int expected) {

@@ -395,7 +395,7 @@ class StandbysTest {
         deploy(MANUAL, "log");
         SimulatedMachine owner = user.ownerOf("rows");
         String second = name(standby());
-        swarm.images().say("db", new ImageBehaviour.Fate.Refused("read-only file system"));
+        swarm.images().say("db", new ImageBehaviour.Script.PullFails("read-only file system"));
         swarm.kill(user.live("db").getFirst());
         pass(200);
         assertThat(swarm.view().tasks().all()).anyMatch(task -> task.pace().crashes() > 9);
@@ -416,7 +416,7 @@ class StandbysTest {
 
     @Test
     void anEmptyDirectoryFromBeforeTheFirstStartIsNoStandby() {
-        swarm.images().say("db", new ImageBehaviour.Fate.Refused("the registry is slow"));
+        swarm.images().say("db", new ImageBehaviour.Script.PullFails("the registry is slow"));
         deploy(AUTO);
         for (int second = 0; second < 120; second += 3) {
             pass(3);

@@ -128,8 +128,8 @@ public final class FuzzTargets {
             target("\1".repeat(64), in -> call("network.encryption.Frames$Header#read", in.bytes(), in.bytes().length)),
             target("\2".repeat(64), in -> call("network.encryption.PeerHandshake#read", in.bytes(), in.bytes().length)),
             target("\1" + "\0".repeat(32), in -> call("consensus.link.Frame#decode", in.bytes())),
-            target("\0".repeat(32), in -> call("node.sharing.SharingProtocol$Question#read", in.stream())),
-            target("\0\1a" + "\0".repeat(80), in -> call("volumes.transfer.Entry#read", in.stream())),
+            target("\0".repeat(32), in -> call("node.sharing.SharingProtocol$Request#read", in.stream())),
+            target("\0\1a" + "\0".repeat(80), in -> call("volumes.transfer.FileEntry#read", in.stream())),
             target("GET / HTTP/1.1\r\na: b\r\n\r\n", in -> call("web.server.MessageHead#read", in.stream())));
 
     private FuzzTargets() {}
@@ -213,7 +213,7 @@ public final class FuzzTargets {
     private static void compose(byte[] file, byte[] variables) {
         Projects.read(
                 new Request("/a", List.of("compose.yaml"), List.of(), List.of(), Optional.empty(), new TreeMap<>()),
-                (path, _) -> new FileSource.Found.Content(path.endsWith(".env") ? variables : file));
+                (path, _) -> new FileSource.Result.Content(path.endsWith(".env") ? variables : file));
     }
 
     private static void template(Input input) {

@@ -44,7 +44,7 @@ final class Fleet {
                 id("cluster"),
                 Meta.UNSTAMPED,
                 Cluster.ClusterSpec.DEFAULT,
-                new Cluster.Authority(
+                new Cluster.RootCa(
                         "", "", new Cluster.JoinTokens("w", "m"), new Node.TlsInfo("", "", ""), Optional.empty(), ""),
                 new Cluster.Addressing(List.of(), 24, 4789),
                 Optional.empty()));

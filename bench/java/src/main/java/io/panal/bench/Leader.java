@@ -47,7 +47,7 @@ final class Leader {
     Leader(View view) {
         this.view = view;
         events.add(new ManagerEvent.MembersSeen(Voters.of(List.of(Fleet.MANAGER))));
-        events.add(new ManagerEvent.Led(1, view, Fleet.MANAGER, new ManagerEvent.Chance(42, "a seed of the bench")));
+        events.add(new ManagerEvent.Led(1, view, Fleet.MANAGER, new ManagerEvent.RandomSeeds(42, "a seed of the bench")));
         settle();
         forget();
     }

@@ -4,7 +4,7 @@ import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.KeyMaker;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.ExternalCa;
@@ -20,7 +20,7 @@ final class Lists {
     private static final KeyMaker NO_KEYS = new KeyMaker() {
         @Override
         public Cluster.Rotation rotation(
-                Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
+                Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals) {
             throw new IllegalStateException("lists need no certificate");
         }
 
@@ -68,8 +68,8 @@ final class Lists {
         ApiResult result = api.handle(
                 ApiRequest.get(path, query),
                 view,
-                new Standing.Manager(Fleet.MANAGER, Optional.of(Fleet.MANAGER)));
-        if (result instanceof ApiResult.Listed(var elements)) {
+                new SwarmStanding.Manager(Fleet.MANAGER, Optional.of(Fleet.MANAGER)));
+        if (result instanceof ApiResult.StreamedList(var elements)) {
             int bytes = elements.mapToInt(each -> Codec.JSON.write(each).length + 1).sum();
             return "%.0f ms, %,d bytes".formatted((threads.getCurrentThreadCpuTime() - begin) / 1e6, bytes);
         }

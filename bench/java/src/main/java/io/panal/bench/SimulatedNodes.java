@@ -62,11 +62,11 @@ public final class SimulatedNodes {
         }
     }
 
-    private interface Blocking {
+    private interface BlockingAction {
         void run() throws InterruptedException;
     }
 
-    private static void uninterrupted(Blocking work) {
+    private static void uninterrupted(BlockingAction work) {
         try {
             work.run();
         } catch (InterruptedException interrupted) {
@@ -86,9 +86,9 @@ public final class SimulatedNodes {
         Worker(int number, JoinToken token, List<String> managers) throws InterruptedException {
             description = Fleet.description("simulated-" + number);
             address = "192.168.%d.%d".formatted(128 + number / 250, 1 + number % 250);
-            byte[] arrival = Codec.JSON.write(new Node.Arrival(description, Node.Availability.ACTIVE, address));
+            byte[] arrival = Codec.JSON.write(new Node.JoinInfo(description, Node.Availability.ACTIVE, address));
             var joined = CertificateRequests.join(managers.getFirst(), SigningRequest.newKey(), token, new String(arrival, StandardCharsets.UTF_8), Duration.ofMinutes(2));
-            if (!(joined instanceof CertificateRequests.Joined.Admitted admitted)) {
+            if (!(joined instanceof CertificateRequests.CertificateResult.Admitted admitted)) {
                 throw new IllegalStateException("node %d could not join: %s".formatted(number, joined));
             }
             link = new NodeLink(new Identity(admitted.credentials()), () -> managers, same -> same, this);

@@ -26,16 +26,16 @@ import java.util.function.Consumer;
 /// Provides the base images of one build, of either builder.
 ///
 /// A base for another platform is part of the build cache, and never takes a tag from the image that runs here.
-public final class BaseImages implements Build.Bases {
+public final class BaseImages implements Build.BaseImageResolver {
     private final LocalImages images;
     private final ImageStore store;
     private final Builds builds;
     private final boolean isPulled;
-    private final Client client;
+    private final PullRunner client;
     private final Set<String> fresh = ConcurrentHashMap.newKeySet();
 
     /// Runs a pull with the client's credentials, and shows it.
-    public interface Client {
+    public interface PullRunner {
         void run(Reference name, Pull pull) throws IOException, InterruptedException;
     }
 
@@ -45,7 +45,7 @@ public final class BaseImages implements Build.Bases {
     }
 
     /// @param isPulled whether to ask the registry even for images that are stored here
-    public BaseImages(LocalImages images, Builds builds, boolean isPulled, Client client) {
+    public BaseImages(LocalImages images, Builds builds, boolean isPulled, PullRunner client) {
         this.images = images;
         this.store = images.store();
         this.builds = builds;

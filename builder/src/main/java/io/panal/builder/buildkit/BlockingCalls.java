@@ -10,20 +10,20 @@ final class BlockingCalls {
     private BlockingCalls() {}
 
     /// Creates the answer.
-    interface Work<T> {
+    interface UnaryHandler<T> {
         T result() throws IOException, InterruptedException;
     }
 
     /// Sends any number of answers.
-    interface StreamingWork<T> {
+    interface StreamingHandler<T> {
         void run(ClientStream<T> client) throws IOException, InterruptedException;
     }
 
-    static <T> void one(StreamObserver<T> client, Work<T> work) {
+    static <T> void one(StreamObserver<T> client, UnaryHandler<T> work) {
         many(client, outlet -> outlet.send(work.result()));
     }
 
-    static <T> void many(StreamObserver<T> client, StreamingWork<T> work) {
+    static <T> void many(StreamObserver<T> client, StreamingHandler<T> work) {
         ClientStream<T> outlet = new ClientStream<>((ServerCallStreamObserver<T>) client);
         Thread thread = Thread.ofVirtual().name("buildkit-call").unstarted(() -> {
             try {

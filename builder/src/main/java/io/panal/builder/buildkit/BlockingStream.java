@@ -29,7 +29,7 @@ final class BlockingStream<Q, A> implements Closeable {
 
     BlockingStream(Channel channel, MethodDescriptor<Q, A> method) {
         call = channel.newCall(method, CallOptions.DEFAULT);
-        call.start(new Hearing(), new Metadata());
+        call.start(new CallListener(), new Metadata());
         call.request(AHEAD);
     }
 
@@ -87,7 +87,7 @@ final class BlockingStream<Q, A> implements Closeable {
         call.cancel("done", null);
     }
 
-    private final class Hearing extends ClientCall.Listener<A> {
+    private final class CallListener extends ClientCall.Listener<A> {
         @Override
         public void onMessage(A message) {
             synchronized (BlockingStream.this) {

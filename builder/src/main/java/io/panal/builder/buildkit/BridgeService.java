@@ -35,11 +35,11 @@ final class BridgeService extends LLBBridgeImplBase {
     }
 
     /// A request's work for the build to which it belongs.
-    private interface Work<T> {
+    private interface JobHandler<T> {
         T result(BuildJob job) throws IOException, InterruptedException;
     }
 
-    private <T> void respond(StreamObserver<T> client, Work<T> work) {
+    private <T> void respond(StreamObserver<T> client, JobHandler<T> work) {
         String build = CallHeaders.current().build();
         BlockingCalls.one(client, () -> work.result(jobs.require(build).accepted()));
     }
@@ -60,7 +60,7 @@ final class BridgeService extends LLBBridgeImplBase {
         respond(client, job -> {
             StoredImage image = image(job, request);
             Result.Builder result = Result.newBuilder()
-                    .setRef(Ref.newBuilder().setId(job.keep(image)).setDef(Definitions.of(image)))
+                    .setRef(Ref.newBuilder().setId(job.keep(image)).setDef(LlbDefinitions.of(image)))
                     .putMetadata("containerimage.config", ByteString.copyFrom(store.source(image)));
             return SolveResponse.newBuilder().setResult(result).build();
         });
@@ -68,7 +68,7 @@ final class BridgeService extends LLBBridgeImplBase {
 
     private StoredImage image(BuildJob job, SolveRequest request) throws IOException, InterruptedException {
         if (request.getFrontend().isEmpty()) {
-            String name = Definitions.image(request.getDefinition());
+            String name = LlbDefinitions.image(request.getDefinition());
             return builds.find(name).orElseThrow(() -> new BuildException("No such image: " + name));
         }
         return frontend.build(

@@ -86,7 +86,7 @@ final class BuildJob {
         return switch (result.getResultCase()) {
             case REF -> image(result.getRef().getId());
             case REFDEPRECATED -> image(result.getRefDeprecated());
-            case REFS -> throw RealBuildkit.needed("a result that the client has joined itself");
+            case REFS -> throw UnsupportedFeatures.needed("a result that the client has joined itself");
             case RESULT_NOT_SET -> Optional.empty();
         };
     }

@@ -90,7 +90,7 @@ final class BuildProgress {
     }
 
     /// Warns about something in the Dockerfile that is allowed but probably a mistake.
-    void warn(String rule, String text, Failures.Lines lines) {
+    void warn(String rule, String text, Failures.SourceRange lines) {
         var range = Range.newBuilder()
                 .setStart(Position.newBuilder().setLine(lines.first()))
                 .setEnd(Position.newBuilder().setLine(lines.last()));
@@ -192,12 +192,12 @@ final class BuildProgress {
     }
 
     /// Work that may fail.
-    interface Work<T> {
+    interface TaskAction<T> {
         T result(Task task) throws IOException, InterruptedException;
     }
 
     /// Runs work and shows it as a task.
-    <T> T show(String name, Work<T> work) throws IOException, InterruptedException {
+    <T> T show(String name, TaskAction<T> work) throws IOException, InterruptedException {
         try (Task task = begin(name)) {
             try {
                 T result = work.result(task);

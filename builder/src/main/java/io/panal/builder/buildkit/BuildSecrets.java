@@ -20,17 +20,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The secrets and ssh agents that a client provides for one build. Closing this removes its sockets.
-final class BuildSecrets implements Build.Entrusted, Closeable {
+final class BuildSecrets implements Build.SecretProvider, Closeable {
     private static final Logger LOG = System.getLogger(BuildSecrets.class.getName());
     private static final int PIECE_BYTES = 1 << 14;
     private static final int USERS_MAX = 64;
 
     private final BuildSession session;
     private final Path directory;
-    private final Map<String, Agent> agents = new HashMap<>();
+    private final Map<String, AgentSocket> agents = new HashMap<>();
     private final Budget users = new Budget(USERS_MAX);
 
-    private record Agent(Path path, Acceptor socket) {}
+    private record AgentSocket(Path path, Acceptor socket) {}
 
     /// @param directory the directory for the agents' sockets
     BuildSecrets(BuildSession session, Path directory) {
@@ -45,7 +45,7 @@ final class BuildSecrets implements Build.Entrusted, Closeable {
 
     @Override
     public synchronized Optional<Path> agent(String id) throws IOException {
-        Agent known = agents.get(id);
+        AgentSocket known = agents.get(id);
         if (known == null) {
             if (!session.hasAgent(id)) {
                 return Optional.empty();
@@ -58,7 +58,7 @@ final class BuildSecrets implements Build.Entrusted, Closeable {
                 socket.close();
                 throw failed;
             }
-            known = new Agent(path, Acceptor.start(socket, users, (user, _) -> relay(id, user)));
+            known = new AgentSocket(path, Acceptor.start(socket, users, (user, _) -> relay(id, user)));
             agents.put(id, known);
         }
         return Optional.of(known.path());
@@ -99,7 +99,7 @@ final class BuildSecrets implements Build.Entrusted, Closeable {
 
     @Override
     public synchronized void close() throws IOException {
-        for (Agent agent : agents.values()) {
+        for (AgentSocket agent : agents.values()) {
             agent.socket().close();
         }
     }

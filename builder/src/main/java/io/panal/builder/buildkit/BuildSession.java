@@ -53,7 +53,7 @@ final class BuildSession {
 
     /// Stands for a client without a session, which has no files, credentials or secrets to give.
     static BuildSession none() {
-        return new BuildSession(new AbsentClient(), "");
+        return new BuildSession(new NoSessionChannel(), "");
     }
 
     /// Returns the channel with additional headers, each with any number of values.
@@ -77,10 +77,10 @@ final class BuildSession {
     /// @param directory its name
     /// @param only      these paths and the targets of their links; empty for all
     /// @param without   patterns of a `.dockerignore`
-    record Files(String directory, List<String> only, List<String> without) {}
+    record FileSelection(String directory, List<String> only, List<String> without) {}
 
     /// Copies a directory of the client into an archive; transfers only changes since the former context.
-    void context(Files requested, ContextStore.Context context, ContextStore store, LongConsumer progress)
+    void context(FileSelection requested, ContextStore.Context context, ContextStore store, LongConsumer progress)
             throws IOException, InterruptedException {
         String key = sharedKey + "\n" + requested.directory();
         Optional<ContextStore.Context> before = sharedKey.isEmpty() ? Optional.empty() : store.last(key);
@@ -99,13 +99,13 @@ final class BuildSession {
     /// Copies files of the client into an archive.
     ///
     /// @param progress receives the number of bytes that have arrived
-    void files(Files requested, Path archive, LongConsumer progress) throws IOException, InterruptedException {
+    void files(FileSelection requested, Path archive, LongConsumer progress) throws IOException, InterruptedException {
         try (ContextChanges changes = ContextChanges.none()) {
             files(requested, archive, changes, progress);
         }
     }
 
-    private void files(Files requested, Path archive, ContextChanges changes, LongConsumer progress)
+    private void files(FileSelection requested, Path archive, ContextChanges changes, LongConsumer progress)
             throws IOException, InterruptedException {
         Channel channel = withHeaders(Map.of(
                 "dir-name",
@@ -144,14 +144,14 @@ final class BuildSession {
     }
 
     /// Writes bytes.
-    interface Writing {
+    interface ContentWriter {
         void to(OutputStream out) throws IOException;
     }
 
     /// Sends a file to the client.
-    void send(int output, Writing file) throws IOException, InterruptedException {
+    void send(int output, ContentWriter file) throws IOException, InterruptedException {
         try (var call = new BlockingStream<>(withHeaders(output(output)), FileSendGrpc.getDiffCopyMethod())) {
-            try (OutputStream out = new BufferedOutputStream(new SentBytes(call), SentBytes.PIECE_BYTES)) {
+            try (OutputStream out = new BufferedOutputStream(new ClientFileOutput(call), ClientFileOutput.PIECE_BYTES)) {
                 file.to(out);
             }
             call.finish();

@@ -30,7 +30,7 @@ final class BuildSources {
     private final BuildProgress progress;
     private final Path directory;
     private final FrontendOptions options;
-    private final Build.Entrusted lent;
+    private final Build.SecretProvider lent;
 
     /// Finds a session by its id.
     interface Sessions {
@@ -40,7 +40,7 @@ final class BuildSources {
     /// @param sessions  finds sessions; an empty id means the build's own
     /// @param directory the directory for archives
     BuildSources(
-            Sessions sessions, BuildProgress progress, Path directory, FrontendOptions options, Build.Entrusted lent) {
+            Sessions sessions, BuildProgress progress, Path directory, FrontendOptions options, Build.SecretProvider lent) {
         this.sessions = sessions;
         this.progress = progress;
         this.directory = directory;
@@ -78,9 +78,9 @@ final class BuildSources {
         }
         if (isLocal) {
             String name = options.directory("context");
-            BuildSession.Files requested = new BuildSession.Files(name, List.of(), ignored(name, files));
+            BuildSession.FileSelection requested = new BuildSession.FileSelection(name, List.of(), ignored(name, files));
             boolean _ = progress.show("[internal] load build context", task -> {
-                Transferred transferred = new Transferred(task, "transferring context:");
+                TransferProgress transferred = new TransferProgress(task, "transferring context:");
                 owner(name).context(requested, context, store, transferred::reached);
                 transferred.ends();
                 return true;
@@ -115,12 +115,12 @@ final class BuildSources {
         return progress.show(
                 "[internal] load build definition from " + options.file(),
                 task -> small(
-                        new BuildSession.Files(options.directory("dockerfile"), requested, List.of()),
+                        new BuildSession.FileSelection(options.directory("dockerfile"), requested, List.of()),
                         task,
                         "transferring dockerfile:"));
     }
 
-    private SmallFiles small(BuildSession.Files requested, BuildProgress.Task task, String what)
+    private SmallFiles small(BuildSession.FileSelection requested, BuildProgress.Task task, String what)
             throws IOException, InterruptedException {
         Path archive = directory.resolve("small.tar");
         try {
@@ -131,15 +131,15 @@ final class BuildSources {
         }
     }
 
-    private void copy(BuildSession.Files requested, Path archive, BuildProgress.Task task, String what)
+    private void copy(BuildSession.FileSelection requested, Path archive, BuildProgress.Task task, String what)
             throws IOException, InterruptedException {
-        Transferred transferred = new Transferred(task, what);
+        TransferProgress transferred = new TransferProgress(task, what);
         owner(requested.directory()).files(requested, archive, transferred::reached);
         transferred.ends();
     }
 
     /// Reports the transferred bytes, at most ten times a second.
-    private static final class Transferred {
+    private static final class TransferProgress {
         private static final long PAUSE_NANOS = 100_000_000;
 
         private final BuildProgress.Task task;
@@ -147,7 +147,7 @@ final class BuildSources {
         private long toldAt = System.nanoTime();
         private long bytes;
 
-        Transferred(BuildProgress.Task task, String what) {
+        TransferProgress(BuildProgress.Task task, String what) {
             this.task = task;
             this.what = what;
         }
@@ -177,7 +177,7 @@ final class BuildSources {
         SmallFiles ignoreFile = progress.show(
                 "[internal] load " + IGNORED,
                 task -> small(
-                        new BuildSession.Files(name, List.of(IGNORED), List.of()), task, "transferring context:"));
+                        new BuildSession.FileSelection(name, List.of(IGNORED), List.of()), task, "transferring context:"));
         return ignoreFile.text(IGNORED).map(IgnoreFile::patterns).orElse(List.of());
     }
 
@@ -194,11 +194,11 @@ final class BuildSources {
             } else if (from.startsWith(RESULT)) {
                 Definition input =
                         inputs.getOrDefault(from.substring(RESULT.length()), Definition.getDefaultInstance());
-                contexts.put(name, new Build.Context.Image(Definitions.image(input)));
+                contexts.put(name, new Build.Context.Image(LlbDefinitions.image(input)));
             } else if (from.startsWith(LOCAL)) {
                 Path archive = directory.resolve("named-%d.tar".formatted(contexts.size()));
                 String local = from.substring(LOCAL.length());
-                BuildSession.Files requested = new BuildSession.Files(local, List.of(), ignored(local));
+                BuildSession.FileSelection requested = new BuildSession.FileSelection(local, List.of(), ignored(local));
                 boolean _ = progress.show("[context %s] load from client".formatted(name), task -> {
                     copy(requested, archive, task, "transferring %s:".formatted(name));
                     return true;
@@ -212,7 +212,7 @@ final class BuildSources {
                 });
                 contexts.put(name, new Build.Context.Files(archive));
             } else {
-                throw RealBuildkit.needed("the build context %s=%s".formatted(name, from));
+                throw UnsupportedFeatures.needed("the build context %s=%s".formatted(name, from));
             }
         }
         return contexts;

@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 /// Shows the steps of a Dockerfile to the client, each as its own vertex.
-final class BuildSteps implements Build.Telling {
+final class BuildSteps implements Build.ProgressListener {
     private static final Pattern STAGE = Pattern.compile("(?im)^[ \\t]*FROM[ \\t]");
 
     private final BuildProgress progress;
     private final Source dockerfile;
     private final String platform;
-    private final Set<Shown> open = ConcurrentHashMap.newKeySet();
+    private final Set<VisibleStep> open = ConcurrentHashMap.newKeySet();
     /// Only the first failure is shown: others follow from it.
     private final AtomicBoolean failed = new AtomicBoolean();
 
@@ -34,12 +34,12 @@ final class BuildSteps implements Build.Telling {
 
     @Override
     public Build.Step begins(Build.Heading heading) {
-        return heading.place().number() == 0 ? new HiddenStep() : new Shown(heading);
+        return heading.place().number() == 0 ? new HiddenStep() : new VisibleStep(heading);
     }
 
     @Override
     public void warn(String rule, String text, int line) {
-        progress.warn(rule, text, new Failures.Lines(dockerfile.name(), dockerfile.text(), line, line));
+        progress.warn(rule, text, new Failures.SourceRange(dockerfile.name(), dockerfile.text(), line, line));
     }
 
     /// Adds the failed lines of the Dockerfile to a failure.
@@ -48,7 +48,7 @@ final class BuildSteps implements Build.Telling {
         List.copyOf(open).forEach(step -> step.fails(message));
         return failure instanceof BuildException wrong && wrong.firstLine() > 0
                 ? Failures.at(
-                        new Failures.Lines(dockerfile.name(), dockerfile.text(), wrong.firstLine(), wrong.lastLine()),
+                        new Failures.SourceRange(dockerfile.name(), dockerfile.text(), wrong.firstLine(), wrong.lastLine()),
                         message)
                 : Failures.status(failure);
     }
@@ -89,10 +89,10 @@ final class BuildSteps implements Build.Telling {
         }
     }
 
-    private final class Shown implements Build.Step {
+    private final class VisibleStep implements Build.Step {
         private final BuildProgress.Task task;
 
-        Shown(Build.Heading heading) {
+        VisibleStep(Build.Heading heading) {
             this.task = progress.begin(name(heading));
             open.add(this);
         }

@@ -26,7 +26,7 @@ public final class Buildkit implements Closeable {
 
     private final AwaitedObjects<BuildSession> sessions = new AwaitedObjects<>("session");
     private final ContextStore contexts;
-    private final OlderClients older;
+    private final LegacyBuildEndpoint older;
     private final StepCache cache;
     private final List<BindableService> services;
     private Optional<GrpcTransport> transport = Optional.empty();
@@ -36,15 +36,15 @@ public final class Buildkit implements Closeable {
     /// @param id        the engine's id
     /// @param version   version of this program
     /// @param directory the directory for build contexts; contains nothing else
-    public record Name(String id, String version, Path directory) {}
+    public record EngineInfo(String id, String version, Path directory) {}
 
-    public Buildkit(Containers containers, LocalImages images, Builds builds, Name name) {
+    public Buildkit(Containers containers, LocalImages images, Builds builds, EngineInfo name) {
         AwaitedObjects<BuildJob> jobs = new AwaitedObjects<>("build");
         Worker worker = new Worker(name.id(), name.version(), builds);
         contexts = new ContextStore(name.directory());
         Frontend frontend = new Frontend(new Frontend.Parts(containers, images, builds, sessions, contexts));
         Exports exports = new Exports(containers, images, builds);
-        older = new OlderClients(sessions, frontend, exports);
+        older = new LegacyBuildEndpoint(sessions, frontend, exports);
         cache = new StepCache(images.store(), builds, contexts);
         services = List.of(
                 new ControlService(

@@ -25,7 +25,7 @@ public interface Builds {
     /// @param hasHost whether a command may use this host's network; always true with the network `host`
     /// @param wishes  options for the containers, by the names of the parameters of `POST /build`
     /// @throws IOException for an option that builds do not support
-    Build.Runs runs(String network, boolean hasHost, Map<String, String> wishes) throws IOException;
+    Build.CommandRunner runs(String network, boolean hasHost, Map<String, String> wishes) throws IOException;
 
     /// Finds a stored image by its name or id.
     Optional<StoredImage> find(String name) throws IOException;
@@ -37,7 +37,7 @@ public interface Builds {
     Optional<String> gateway();
 
     /// The directories of `RUN --mount=type=cache`.
-    List<StepCache.Kept> cacheMounts() throws IOException;
+    List<StepCache.CacheRecord> cacheMounts() throws IOException;
 
     /// @return false if a build uses it, or it is gone
     boolean removeCacheMount(String id) throws IOException;

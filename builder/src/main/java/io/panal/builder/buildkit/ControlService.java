@@ -139,20 +139,20 @@ final class ControlService extends ControlImplBase {
 
     private static void requireKnown(SolveRequest request) throws BuildException {
         if (request.getFrontend().isEmpty() && request.getDefinition().getDefCount() > 0) {
-            throw RealBuildkit.needed("a build from BuildKit's own instructions (LLB)");
+            throw UnsupportedFeatures.needed("a build from BuildKit's own instructions (LLB)");
         }
         if (request.hasSourcePolicy()) {
-            throw RealBuildkit.needed("a source policy");
+            throw UnsupportedFeatures.needed("a source policy");
         }
         for (String allowed : request.getEntitlementsList()) {
             if (!allowed.equals(HOST_NETWORK)) {
-                throw RealBuildkit.needed("--allow " + allowed);
+                throw UnsupportedFeatures.needed("--allow " + allowed);
             }
         }
         for (CacheOptionsEntry cache : request.getCache().getExportsList()) {
             // `inline` asks for cache metadata inside the image, which only BuildKit reads.
             if (!cache.getType().equals("inline")) {
-                throw RealBuildkit.needed("--cache-to type=" + cache.getType());
+                throw UnsupportedFeatures.needed("--cache-to type=" + cache.getType());
             }
         }
     }
@@ -183,7 +183,7 @@ final class ControlService extends ControlImplBase {
         BlockingCalls.one(client, () -> {
             requireNoFilter(request.getFilterList());
             DiskUsageResponse.Builder usage = DiskUsageResponse.newBuilder();
-            for (StepCache.Kept step : cache.list()) {
+            for (StepCache.CacheRecord step : cache.list()) {
                 usage.addRecord(record(step));
             }
             return usage.build();
@@ -199,7 +199,7 @@ final class ControlService extends ControlImplBase {
         }
     }
 
-    private static UsageRecord record(StepCache.Kept step) {
+    private static UsageRecord record(StepCache.CacheRecord step) {
         return UsageRecord.newBuilder()
                 .setID(step.id())
                 .setSize(step.sizeBytes())
@@ -222,7 +222,7 @@ final class ControlService extends ControlImplBase {
                     request.getReservedSpace(),
                     request.getMaxUsedSpace(),
                     request.getMinFreeSpace());
-            for (StepCache.Kept step : cache.prune(limits)) {
+            for (StepCache.CacheRecord step : cache.prune(limits)) {
                 outlet.send(record(step));
             }
         });

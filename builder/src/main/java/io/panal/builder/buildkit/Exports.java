@@ -5,7 +5,7 @@ import io.panal.builder.dockerfile.BuildPlatform;
 import io.panal.buildkit.control.Exporter;
 import io.panal.containers.images.ArchiveSave;
 import io.panal.containers.images.ImageForm;
-import io.panal.containers.images.ImageForm.Place;
+import io.panal.containers.images.ImageForm.AnnotationTarget;
 import io.panal.containers.images.LocalImages;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.FileArchive;
@@ -76,7 +76,7 @@ final class Exports {
                     throw new BuildException(text + " is not supported: use --build-arg SOURCE_DATE_EPOCH");
                 }
                 if (isImage && REFUSED.matcher(option.toString()).matches()) {
-                    throw RealBuildkit.needed(text);
+                    throw UnsupportedFeatures.needed(text);
                 }
                 if (!KNOWN.matcher(option.getKey()).matches()
                         && !(isImage && OutputForms.reads(option.getKey()))
@@ -89,7 +89,7 @@ final class Exports {
 
     private static void requireForm(Exporter exporter) throws BuildException {
         ImageForm form = OutputForms.of(exporter.getAttrsMap());
-        if (isArchive(exporter) && (form.annotates(Place.INDEX) || form.annotates(Place.INDEX_DESCRIPTOR))) {
+        if (isArchive(exporter) && (form.annotates(AnnotationTarget.INDEX) || form.annotates(AnnotationTarget.INDEX_DESCRIPTOR))) {
             throw new BuildException(
                     "index annotations not supported for single platform export: an archive has no index of its own; annotate the manifest, or push the image");
         }
@@ -110,7 +110,7 @@ final class Exports {
                 files(progress, session, parts(image, exporter), isLocal, i);
             } else {
                 told.putAll(image(
-                        progress, session, image, new Output(i, exporter, OutputForms.of(exporter.getAttrsMap()))));
+                        progress, session, image, new ImageOutput(i, exporter, OutputForms.of(exporter.getAttrsMap()))));
                 told.put("image.name", exporter.getAttrsOrDefault("name", ""));
             }
         }
@@ -120,20 +120,20 @@ final class Exports {
     /// An output that is an image.
     ///
     /// @param number its place among all outputs, by which the client knows it
-    private record Output(int number, Exporter exporter, ImageForm form) {
+    private record ImageOutput(int number, Exporter exporter, ImageForm form) {
         /// An image for one platform gets an index only to carry annotations. In Docker it has one for its
         /// provenance.
         boolean needsIndex() {
-            return !isArchive(exporter) && form.annotations().stream().anyMatch(each -> each.place() != Place.MANIFEST);
+            return !isArchive(exporter) && form.annotations().stream().anyMatch(each -> each.place() != AnnotationTarget.MANIFEST);
         }
     }
 
     /// An image in the usual form is compressed only if it is pushed.
-    private Map<String, String> image(BuildProgress progress, BuildSession session, StoredImage built, Output output)
+    private Map<String, String> image(BuildProgress progress, BuildSession session, StoredImage built, ImageOutput output)
             throws IOException, InterruptedException {
         boolean isMulti = Frontend.isMultiPlatform(built);
         if (isMulti && isArchive(output.exporter())) {
-            throw RealBuildkit.needed("an archive of an image for several platforms");
+            throw UnsupportedFeatures.needed("an archive of an image for several platforms");
         }
         if (!isMulti && output.form().equals(ImageForm.USUAL)) {
             return publish(progress, session, built, output);
@@ -175,14 +175,14 @@ final class Exports {
         }
     }
 
-    private Map<String, String> publish(BuildProgress progress, BuildSession session, StoredImage image, Output output)
+    private Map<String, String> publish(BuildProgress progress, BuildSession session, StoredImage image, ImageOutput output)
             throws IOException, InterruptedException {
         Exporter exporter = output.exporter();
         List<Reference> names = names(exporter.getAttrsOrDefault("name", ""));
         Optional<Descriptor> pushed = Optional.empty();
         Map<String, String> annotations = isArchive(exporter)
-                ? output.form().annotations(Place.MANIFEST_DESCRIPTOR, Optional.of(platform(image)))
-                : output.form().annotations(Place.INDEX_DESCRIPTOR, Optional.empty());
+                ? output.form().annotations(AnnotationTarget.MANIFEST_DESCRIPTOR, Optional.of(platform(image)))
+                : output.form().annotations(AnnotationTarget.INDEX_DESCRIPTOR, Optional.empty());
         boolean isUsual = output.form().equals(ImageForm.USUAL);
         if (isArchive(exporter)) {
             var tagged = new ArchiveSave.TaggedImage(image, names);
@@ -255,24 +255,24 @@ final class Exports {
     }
 
     /// An image whose files go into a directory of the output.
-    private record Part(String directory, StoredImage image) {}
+    private record OutputDirectory(String directory, StoredImage image) {}
 
-    private List<Part> parts(StoredImage image, Exporter exporter) throws IOException {
+    private List<OutputDirectory> parts(StoredImage image, Exporter exporter) throws IOException {
         boolean isMulti = Frontend.isMultiPlatform(image);
         boolean isSplit = Booleans.isTrue(exporter.getAttrsOrDefault("platform-split", String.valueOf(isMulti)));
-        List<Part> parts = new ArrayList<>();
+        List<OutputDirectory> parts = new ArrayList<>();
         for (StoredImage each : isMulti ? images.store().members(image) : List.of(image)) {
             // A base image may name any platform.
             String platform = images.store().platform(each).toString().replaceAll("[^A-Za-z0-9.-]", "_");
-            parts.add(new Part(isSplit ? platform : ".", each));
+            parts.add(new OutputDirectory(isSplit ? platform : ".", each));
         }
         if (parts.size() > 1 && !isSplit) {
-            throw RealBuildkit.needed("platform-split=false with several platforms");
+            throw UnsupportedFeatures.needed("platform-split=false with several platforms");
         }
         return parts;
     }
 
-    private void files(BuildProgress progress, BuildSession session, List<Part> parts, boolean isDirectory, int output)
+    private void files(BuildProgress progress, BuildSession session, List<OutputDirectory> parts, boolean isDirectory, int output)
             throws IOException, InterruptedException {
         try (Builds.TemporaryDirectory temporary = builds.temporaryDirectory()) {
             Path archive = temporary.directory().resolve("files.tar");
@@ -280,7 +280,7 @@ final class Exports {
                     progress.show(isDirectory ? "exporting to client directory" : "exporting to client tarball", _ -> {
                         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
                             TarWriter tar = new TarWriter(out);
-                            for (Part part : parts) {
+                            for (OutputDirectory part : parts) {
                                 containers.filesOf(Optional.of(part.image()), () -> {
                                     FileArchive.write(tar, Path.of("/"), part.directory());
                                     return true;

@@ -24,8 +24,8 @@ final class Failures {
     private Failures() {}
 
     /// Lines of a file, counted from one.
-    record Lines(String file, String text, int first, int last) {
-        Lines {
+    record SourceRange(String file, String text, int first, int last) {
+        SourceRange {
             text = Printable.withoutLogins(text);
         }
     }
@@ -36,7 +36,7 @@ final class Failures {
     }
 
     /// A failure at these lines of the user's Dockerfile.
-    static StatusRuntimeException at(Lines lines, String message) {
+    static StatusRuntimeException at(SourceRange lines, String message) {
         ObjectNode source = JsonMapper.shared().createObjectNode();
         source.putObject("info")
                 .put("filename", lines.file())

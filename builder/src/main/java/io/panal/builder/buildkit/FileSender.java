@@ -26,11 +26,11 @@ final class FileSender {
     private static final int PIECE_BYTES = 32 << 10;
 
     private final BlockingStream<Packet, Packet> client;
-    private final List<Placed> files = new ArrayList<>();
+    private final List<IndexedEntry> files = new ArrayList<>();
 
     /// @param path  without slashes at its ends
     /// @param place position of the content in the archive
-    private record Placed(String path, TarEntry entry, long place) {}
+    private record IndexedEntry(String path, TarEntry entry, long place) {}
 
     private FileSender(BlockingStream<Packet, Packet> client) {
         this.client = client;
@@ -46,17 +46,17 @@ final class FileSender {
     }
 
     private void read(Path archive) throws IOException {
-        Map<String, Placed> known = new HashMap<>();
+        Map<String, IndexedEntry> known = new HashMap<>();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(archive), 1 << 16)) {
             TarReader tar = new TarReader(in);
             for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
                 String path = plain(next.get().name());
-                Placed placed = new Placed(path, next.get(), tar.position());
+                IndexedEntry placed = new IndexedEntry(path, next.get(), tar.position());
                 if (next.get().kind() == TarEntry.Kind.HARD_LINK) {
                     // Each hard link is sent with its own content, because the client would require the first link
                     // before the others.
-                    Placed real = known.get(plain(next.get().link()));
-                    placed = real == null ? placed : new Placed(path, real.entry(), real.place());
+                    IndexedEntry real = known.get(plain(next.get().link()));
+                    placed = real == null ? placed : new IndexedEntry(path, real.entry(), real.place());
                 }
                 known.put(path, placed);
                 if (!path.isEmpty()) {
@@ -73,7 +73,7 @@ final class FileSender {
     }
 
     private void list() throws InterruptedException {
-        for (Placed file : files) {
+        for (IndexedEntry file : files) {
             TarEntry entry = file.entry();
             send(Packet.newBuilder()
                     .setType(PacketType.PACKET_STAT)
@@ -108,7 +108,7 @@ final class FileSender {
         }
     }
 
-    private void content(Placed file, int id, FileChannel from) throws IOException, InterruptedException {
+    private void content(IndexedEntry file, int id, FileChannel from) throws IOException, InterruptedException {
         long left = file.entry().sizeBytes();
         long at = file.place();
         while (left > 0) {

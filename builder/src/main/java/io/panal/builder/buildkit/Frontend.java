@@ -80,7 +80,7 @@ final class Frontend {
                     lent);
             BuildSteps.Source dockerfile = sources.fetch(order.body(), context, contexts);
             requireSyntax(dockerfile.text());
-            var surroundings = new Build.Surroundings(
+            var surroundings = new Build.Environment(
                     containers,
                     new BaseImages(
                             images,
@@ -108,7 +108,7 @@ final class Frontend {
         return result.names().stream().anyMatch(name -> name.startsWith(JOINED));
     }
 
-    private static StoredImage run(Build build, Build.Surroundings surroundings, BuildSteps steps)
+    private static StoredImage run(Build build, Build.Environment surroundings, BuildSteps steps)
             throws InterruptedException {
         try {
             return Builder.run(build, surroundings, steps);
@@ -122,7 +122,7 @@ final class Frontend {
                 || (frontend.equals("gateway.v0")
                         && DOCKERFILE.matcher(options.text("source")).matches());
         if (!known) {
-            throw RealBuildkit.needed("the frontend %s %s"
+            throw UnsupportedFeatures.needed("the frontend %s %s"
                     .formatted(frontend, options.text("source"))
                     .strip());
         }
@@ -138,15 +138,15 @@ final class Frontend {
 
     private static void requireKnown(String syntax) throws BuildException {
         if (!syntax.isEmpty() && !DOCKERFILE.matcher(syntax).matches()) {
-            throw RealBuildkit.needed("the frontend " + syntax);
+            throw UnsupportedFeatures.needed("the frontend " + syntax);
         }
     }
 
     /// Runs commands, and describes a failed one with BuildKit's message.
-    private static Build.Runs withBuildkitMessages(Build.Runs runs) {
-        return new Build.Runs() {
+    private static Build.CommandRunner withBuildkitMessages(Build.CommandRunner runs) {
+        return new Build.CommandRunner() {
             @Override
-            public <T> T run(Build.Command command, Build.Step step, Build.After<T> after)
+            public <T> T run(Build.Command command, Build.Step step, Build.ResultReader<T> after)
                     throws IOException, InterruptedException {
                 try {
                     return runs.run(command, step, after);

@@ -57,13 +57,13 @@ record FrontendOptions(Map<String, String> attributes) {
             String name = each.getKey();
             String value = each.getValue();
             if (name.equals("requestid")) {
-                throw RealBuildkit.needed("--call (%s)".formatted(value));
+                throw UnsupportedFeatures.needed("--call (%s)".formatted(value));
             }
             if (name.startsWith("attest:") && !value.matches(UNASKED)) {
-                throw RealBuildkit.needed("the attestation --" + name.substring("attest:".length()));
+                throw UnsupportedFeatures.needed("the attestation --" + name.substring("attest:".length()));
             }
             if (REFUSED.contains(name) && !value.isEmpty()) {
-                throw RealBuildkit.needed("the build option " + name);
+                throw UnsupportedFeatures.needed("the build option " + name);
             }
         }
         return new FrontendOptions(attributes);

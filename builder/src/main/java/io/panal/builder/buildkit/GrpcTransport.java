@@ -64,12 +64,12 @@ final class GrpcTransport implements Closeable {
     }
 
     /// Receives a channel to the client; must return at once.
-    interface ChannelUser {
+    interface ChannelListener {
         void open(ManagedChannel client);
     }
 
     /// Provides a channel for requests to the client until the connection ends.
-    void ask(Duplex client, ChannelUser user) throws IOException {
+    void ask(Duplex client, ChannelListener user) throws IOException {
         LocalAddress address = new LocalAddress("session-" + UUID.randomUUID());
         ChannelPump pump = new ChannelPump();
         Channel accepting = new ServerBootstrap()

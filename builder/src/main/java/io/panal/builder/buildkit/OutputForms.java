@@ -4,8 +4,8 @@ import io.panal.builder.dockerfile.BuildException;
 import io.panal.builder.dockerfile.BuildPlatform;
 import io.panal.containers.images.ImageForm;
 import io.panal.containers.images.ImageForm.Annotation;
-import io.panal.containers.images.ImageForm.Place;
-import io.panal.containers.images.LayerPacking;
+import io.panal.containers.images.ImageForm.AnnotationTarget;
+import io.panal.containers.images.LayerCompression;
 import io.panal.containers.store.Compression;
 import io.panal.core.text.Booleans;
 import io.panal.images.manifest.Platform;
@@ -40,9 +40,9 @@ final class OutputForms {
                 annotations.add(annotation(key, option.getValue()));
             }
         }
-        boolean needsOci = annotations.stream().anyMatch(each -> each.place() != Place.MANIFEST);
+        boolean needsOci = annotations.stream().anyMatch(each -> each.place() != AnnotationTarget.MANIFEST);
         return new ImageForm(
-                new LayerPacking(compression(options), level(options), flag(options, "force-compression", false)),
+                new LayerCompression(compression(options), level(options), flag(options, "force-compression", false)),
                 annotations,
                 !flag(options, "oci-mediatypes", true) && !needsOci);
     }
@@ -51,10 +51,10 @@ final class OutputForms {
         String type = key.group(1) == null ? "manifest" : key.group(1);
         Optional<Platform> platform = BuildPlatform.parse(key.group(2) == null ? "" : key.group(2));
         return switch (type) {
-            case "manifest" -> new Annotation(Place.MANIFEST, platform, key.group(3), value);
-            case "manifest-descriptor" -> new Annotation(Place.MANIFEST_DESCRIPTOR, platform, key.group(3), value);
-            case "index" -> new Annotation(Place.INDEX, Optional.empty(), key.group(3), value);
-            case "index-descriptor" -> new Annotation(Place.INDEX_DESCRIPTOR, Optional.empty(), key.group(3), value);
+            case "manifest" -> new Annotation(AnnotationTarget.MANIFEST, platform, key.group(3), value);
+            case "manifest-descriptor" -> new Annotation(AnnotationTarget.MANIFEST_DESCRIPTOR, platform, key.group(3), value);
+            case "index" -> new Annotation(AnnotationTarget.INDEX, Optional.empty(), key.group(3), value);
+            case "index-descriptor" -> new Annotation(AnnotationTarget.INDEX_DESCRIPTOR, Optional.empty(), key.group(3), value);
             default ->
                 throw new BuildException(
                         "unrecognized annotation type %s: use manifest, manifest-descriptor, index or index-descriptor"
@@ -68,7 +68,7 @@ final class OutputForms {
             case "uncompressed" -> Compression.NONE;
             case "gzip" -> Compression.GZIP;
             case "zstd" -> Compression.ZSTD;
-            case "estargz" -> throw RealBuildkit.needed("compression=estargz");
+            case "estargz" -> throw UnsupportedFeatures.needed("compression=estargz");
             default ->
                 throw new BuildException(
                         "unsupported compression type %s: use gzip, zstd or uncompressed".formatted(name));

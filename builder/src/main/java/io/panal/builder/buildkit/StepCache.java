@@ -30,10 +30,10 @@ public final class StepCache {
 
     /// @param isUsed whether an image of a user needs the step too
     /// @param sizeBytes size of the step's own files
-    public record Kept(String id, String description, Instant createdAt, long sizeBytes, boolean isUsed) {}
+    public record CacheRecord(String id, String description, Instant createdAt, long sizeBytes, boolean isUsed) {}
 
-    List<Kept> list() throws IOException {
-        List<Kept> all = new ArrayList<>();
+    List<CacheRecord> list() throws IOException {
+        List<CacheRecord> all = new ArrayList<>();
         Set<String> counted = new HashSet<>();
         for (StoredImage step : store.list().stream().filter(StepCache::isStep).toList()) {
             all.add(kept(step, counted));
@@ -45,17 +45,17 @@ public final class StepCache {
         return all;
     }
 
-    private static Kept contexts(long bytes) {
-        return new Kept("contexts", "files that clients sent", Instant.now(), bytes, false);
+    private static CacheRecord contexts(long bytes) {
+        return new CacheRecord("contexts", "files that clients sent", Instant.now(), bytes, false);
     }
 
     /// @param counted layers that were already counted: a step that creates no files ends with the former
     ///   step's layer
-    private static Kept kept(StoredImage image, Set<String> counted) {
+    private static CacheRecord kept(StoredImage image, Set<String> counted) {
         boolean isNew = !image.layers().isEmpty()
                 && counted.add(image.layers().getLast().chain());
         long size = isNew ? image.layers().getLast().sizeBytes() : 0;
-        return new Kept(image.configuration().id(), STEP, image.createdAt(), size, isUsed(image));
+        return new CacheRecord(image.configuration().id(), STEP, image.createdAt(), size, isUsed(image));
     }
 
     /// What a prune leaves. A size of zero sets no limit; without any limit, nothing stays.
@@ -79,7 +79,7 @@ public final class StepCache {
     /// Something to remove.
     ///
     /// @param sizes the sizes of what it holds, by a name that is the same for all entries that hold it
-    private record Entry(Kept kept, Map<String, Long> sizes, Removal removal) {}
+    private record PruneCandidate(CacheRecord kept, Map<String, Long> sizes, Removal removal) {}
 
     private interface Removal {
         boolean run() throws IOException;
@@ -88,20 +88,20 @@ public final class StepCache {
     /// Removes entries, the oldest first; the next build runs their steps again. Users' images stay.
     ///
     /// @return the removed entries, each with the bytes that became free
-    public synchronized List<Kept> prune(Limits limits) throws IOException {
-        List<Entry> entries = entries();
+    public synchronized List<CacheRecord> prune(Limits limits) throws IOException {
+        List<PruneCandidate> entries = entries();
         Map<String, Long> sizes = new HashMap<>();
         Map<String, Integer> holders = new HashMap<>();
-        for (Entry entry : entries) {
+        for (PruneCandidate entry : entries) {
             sizes.putAll(entry.sizes());
             entry.sizes().keySet().forEach(part -> holders.merge(part, 1, Integer::sum));
         }
         long total = sizes.values().stream().mapToLong(Long::longValue).sum();
         long allowed = limits.keptBytes(total, contexts.freeBytes());
-        List<Kept> gone = new ArrayList<>();
+        List<CacheRecord> gone = new ArrayList<>();
         long left = total;
-        for (Entry entry : entries) {
-            Kept kept = entry.kept();
+        for (PruneCandidate entry : entries) {
+            CacheRecord kept = entry.kept();
             boolean stays = limits.until().filter(kept.createdAt()::isAfter).isPresent()
                     || (limits.hasSize() && (left <= allowed || entry.sizes().isEmpty()));
             if (stays || !entry.removal().run()) {
@@ -113,7 +113,7 @@ public final class StepCache {
             }
             left -= freed;
             if (!kept.isUsed()) {
-                gone.add(new Kept(kept.id(), kept.description(), kept.createdAt(), freed, false));
+                gone.add(new CacheRecord(kept.id(), kept.description(), kept.createdAt(), freed, false));
             }
         }
         builds.pruned(total - left);
@@ -121,7 +121,7 @@ public final class StepCache {
     }
 
     /// In the order of removal. A step is as young as the youngest one that continues it, and goes after that.
-    private List<Entry> entries() throws IOException {
+    private List<PruneCandidate> entries() throws IOException {
         List<StoredImage> all = store.list();
         Set<String> needed = new HashSet<>();
         Map<String, Instant> youngest = new HashMap<>();
@@ -133,7 +133,7 @@ public final class StepCache {
                 }
             }
         }
-        List<Entry> entries = new ArrayList<>();
+        List<PruneCandidate> entries = new ArrayList<>();
         Comparator<StoredImage> longest =
                 Comparator.comparingInt(image -> -image.layers().size());
         for (StoredImage step :
@@ -144,17 +144,17 @@ public final class StepCache {
             Instant time = sizes.isEmpty()
                     ? step.createdAt()
                     : youngest.getOrDefault(step.layers().getLast().chain(), step.createdAt());
-            entries.add(new Entry(
-                    new Kept(step.configuration().id(), STEP, time, 0, isUsed(step)), sizes, () -> remove(step)));
+            entries.add(new PruneCandidate(
+                    new CacheRecord(step.configuration().id(), STEP, time, 0, isUsed(step)), sizes, () -> remove(step)));
         }
-        for (Kept mount : builds.cacheMounts()) {
+        for (CacheRecord mount : builds.cacheMounts()) {
             entries.add(
-                    new Entry(mount, Map.of(mount.id(), mount.sizeBytes()), () -> builds.removeCacheMount(mount.id())));
+                    new PruneCandidate(mount, Map.of(mount.id(), mount.sizeBytes()), () -> builds.removeCacheMount(mount.id())));
         }
         entries.sort(Comparator.comparing(entry -> entry.kept().createdAt()));
         // Sending files again costs less than running steps again.
-        Kept sent = contexts(contexts.sizeBytes());
-        entries.addFirst(new Entry(sent, Map.of(sent.id(), sent.sizeBytes()), () -> contexts.clear() > 0));
+        CacheRecord sent = contexts(contexts.sizeBytes());
+        entries.addFirst(new PruneCandidate(sent, Map.of(sent.id(), sent.sizeBytes()), () -> contexts.clear() > 0));
         return entries;
     }
 

@@ -24,12 +24,12 @@ final class Tunnel implements StreamObserver<BytesMessage> {
     }
 
     /// Uses the connection until it ends.
-    interface Use {
+    interface ConnectionHandler {
         void with(Duplex connection) throws IOException;
     }
 
     /// @return receives the client's messages
-    static StreamObserver<BytesMessage> open(StreamObserver<BytesMessage> responses, Use use) {
+    static StreamObserver<BytesMessage> open(StreamObserver<BytesMessage> responses, ConnectionHandler use) {
         Tunnel tunnel = new Tunnel((ServerCallStreamObserver<BytesMessage>) responses);
         // Requests one message at a time, so that unread data stays at the client.
         tunnel.client.disableAutoRequest();

@@ -24,7 +24,7 @@ public record Build(
         Path context,
         Map<String, Context> contexts,
         Options options,
-        Entrusted entrusted,
+        SecretProvider entrusted,
         List<String> ignored) {
     public Build {
         contexts = Map.copyOf(contexts);
@@ -32,7 +32,7 @@ public record Build(
     }
 
     /// A build that uses all files of its context.
-    public Build(String dockerfile, Path context, Map<String, Context> contexts, Options options, Entrusted entrusted) {
+    public Build(String dockerfile, Path context, Map<String, Context> contexts, Options options, SecretProvider entrusted) {
         this(dockerfile, context, contexts, options, entrusted, List.of());
     }
 
@@ -62,9 +62,9 @@ public record Build(
     }
 
     /// What a client lends to a build: secrets and its ssh agent. The build does not store them.
-    public interface Entrusted {
+    public interface SecretProvider {
         /// For clients that lend nothing.
-        Entrusted NOTHING = new Entrusted() {
+        SecretProvider NOTHING = new SecretProvider() {
             @Override
             public Optional<byte[]> secret(String id) {
                 return Optional.empty();
@@ -86,11 +86,11 @@ public record Build(
     /// What a build uses on this host.
     ///
     /// @param scratch a directory for temporary files
-    public record Surroundings(Containers containers, Bases bases, Runs runs, Path scratch) {}
+    public record Environment(Containers containers, BaseImageResolver bases, CommandRunner runs, Path scratch) {}
 
     /// Finds the images that stages begin with.
     @FunctionalInterface
-    public interface Bases {
+    public interface BaseImageResolver {
         /// Finds an image by name, and pulls it if necessary. Several threads may call this.
         ///
         /// @param platform empty for that of a stored image, or else this host's
@@ -100,11 +100,11 @@ public record Build(
 
     /// Runs commands. Several threads may call this.
     @FunctionalInterface
-    public interface Runs {
+    public interface CommandRunner {
         /// Runs a command in a container, and calls `after` before it removes the container.
         ///
         /// @throws IOException with a message for users; a [BuildException] if the command has failed
-        <T> T run(Command command, Step step, After<T> after) throws IOException, InterruptedException;
+        <T> T run(Command command, Step step, ResultReader<T> after) throws IOException, InterruptedException;
 
         /// Whether the container of a command that has succeeded stays, with its files.
         default boolean keepsContainers() {
@@ -155,11 +155,11 @@ public record Build(
         /// A directory that remains after the build.
         ///
         /// @param fill writes the first files into a new cache
-        record Cache(String id, String target, boolean readOnly, Sharing sharing, Access access, Fill fill)
+        record Cache(String id, String target, boolean readOnly, Sharing sharing, Access access, CacheInitializer fill)
                 implements Mount {}
 
         /// @param sizeBytes zero for the kernel's default
-        record Memory(String target, long sizeBytes) implements Mount {}
+        record Tmpfs(String target, long sizeBytes) implements Mount {}
 
         /// A file that is never written to a disk.
         record Secret(ByteBuffer content, String target, Access access) implements Mount {}
@@ -167,18 +167,18 @@ public record Build(
 
     /// Writes files into an empty directory.
     @FunctionalInterface
-    public interface Fill {
+    public interface CacheInitializer {
         void into(Path directory) throws IOException;
     }
 
     /// Reads the result from a container whose command has succeeded.
     @FunctionalInterface
-    public interface After<T> {
+    public interface ResultReader<T> {
         T look(String container) throws IOException;
     }
 
     /// Receives the progress of a build. Several threads call it, because independent stages run at the same time.
-    public interface Telling {
+    public interface ProgressListener {
         Step begins(Heading heading);
 
         /// Reports something that is allowed, but probably a mistake.
@@ -197,14 +197,14 @@ public record Build(
     /// @param number the number of the step in the whole build; the first is 1
     /// @param text the instruction; the logins of its URLs are hidden
     /// @param place position among the steps of its stage that change files
-    public record Heading(String stage, int number, int total, String text, Place place) {
+    public record Heading(String stage, int number, int total, String text, StagePosition place) {
         public Heading {
             text = Printable.withoutLogins(text);
         }
     }
 
     /// @param number the first is 1, which is `FROM`; zero for a step that changes no files
-    public record Place(int number, int total) {}
+    public record StagePosition(int number, int total) {}
 
     /// Receives the progress of one step, on one thread except for [#output]. The last call is either [#ends] or
     /// [#fails].

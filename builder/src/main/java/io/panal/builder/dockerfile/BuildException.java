@@ -32,7 +32,7 @@ public final class BuildException extends IOException {
     }
 
     /// Sets the place in the Dockerfile, unless a more exact one is known.
-    BuildException at(Instruction.Place place) {
+    BuildException at(Instruction.Location place) {
         if (firstLine == 0) {
             firstLine = place.first();
             lastLine = place.last();

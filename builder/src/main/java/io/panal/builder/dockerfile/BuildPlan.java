@@ -19,14 +19,14 @@ import java.util.stream.IntStream;
 /// @param target index of the stage that becomes the image
 /// @param needed indexes of the stages to build, including the target
 record BuildPlan(
-        List<Instruction> before, Map<String, String> arguments, List<Part> parts, int target, Set<Integer> needed) {
+        List<Instruction> before, Map<String, String> arguments, List<StagePlan> parts, int target, Set<Integer> needed) {
     /// A stage.
     ///
     /// @param name `stage-0` and so on if it has none
     /// @param base the image or stage that it begins with, after variables were replaced
     /// @param platform the platform of its base image; empty if neither the user nor the Dockerfile names one
     /// @param steps the instructions without `FROM`
-    record Part(
+    record StagePlan(
             int index,
             String name,
             boolean isNamed,
@@ -36,7 +36,7 @@ record BuildPlan(
             List<Instruction> steps) {
         /// Number of steps that change files, including `FROM`.
         int places() {
-            return 1 + (int) steps.stream().filter(Part::makesFiles).count();
+            return 1 + (int) steps.stream().filter(StagePlan::makesFiles).count();
         }
 
         static boolean makesFiles(Instruction step) {
@@ -46,7 +46,7 @@ record BuildPlan(
 
     static BuildPlan of(List<Instruction> instructions, Build.Options options) throws BuildException {
         List<Instruction> before = new ArrayList<>();
-        List<Part> parts = new ArrayList<>();
+        List<StagePlan> parts = new ArrayList<>();
         Optional<Platform> platform = BuildPlatform.parse(options.platform());
         Map<String, String> arguments =
                 BuildPlatform.arguments(platform.orElse(BuildPlatform.NATIVE), options.target());
@@ -74,7 +74,7 @@ record BuildPlan(
         return new BuildPlan(before, arguments, parts, target, needed(parts, target, options.history()));
     }
 
-    private static Part part(int index, Instruction from, Map<String, String> arguments, Optional<Platform> target)
+    private static StagePlan part(int index, Instruction from, Map<String, String> arguments, Optional<Platform> target)
             throws BuildException {
         List<String> words = new ArrayList<>(List.of(from.rest().split("\\s+")));
         boolean named = words.size() == 3 && words.get(1).equalsIgnoreCase("as");
@@ -92,17 +92,17 @@ record BuildPlan(
                 throw new BuildException("base name (%s) should not be blank".formatted(words.getFirst()));
             }
             Optional<Platform> declared = BuildPlatform.parse(from.fill(from.flag("platform"), arguments));
-            return new Part(index, name, named, base, declared.or(() -> target), from, new ArrayList<>());
+            return new StagePlan(index, name, named, base, declared.or(() -> target), from, new ArrayList<>());
         } catch (BuildException wrong) {
             throw wrong.at(from.place());
         }
     }
 
-    private static int target(List<Part> parts, String requested) throws BuildException {
+    private static int target(List<StagePlan> parts, String requested) throws BuildException {
         if (requested.isEmpty()) {
             return parts.size() - 1;
         }
-        Optional<Part> named = named(parts, requested, parts.size());
+        Optional<StagePlan> named = named(parts, requested, parts.size());
         if (named.isEmpty() && requested.matches("[0-9]{1,6}") && Integer.parseInt(requested) < parts.size()) {
             return Integer.parseInt(requested);
         }
@@ -111,26 +111,26 @@ record BuildPlan(
                 .index();
     }
 
-    private static Optional<Part> named(List<Part> parts, String name, int before) {
+    private static Optional<StagePlan> named(List<StagePlan> parts, String name, int before) {
         return parts.subList(0, before).reversed().stream()
                 .filter(part -> part.isNamed() && part.name().equalsIgnoreCase(name))
                 .findFirst();
     }
 
     /// The stage that a stage begins with; empty if it begins with an image.
-    Optional<Part> base(Part part) {
+    Optional<StagePlan> base(StagePlan part) {
         return named(parts, part.base(), part.index());
     }
 
     /// The stage that `--from` refers to; empty if it refers to something else.
     ///
     /// @param before index of the stage that contains `--from`; it can only use earlier stages
-    Optional<Part> source(String from, int before) throws BuildException {
+    Optional<StagePlan> source(String from, int before) throws BuildException {
         return source(parts, from, before);
     }
 
-    private static Optional<Part> source(List<Part> parts, String from, int before) throws BuildException {
-        Optional<Part> named = named(parts, from, before);
+    private static Optional<StagePlan> source(List<StagePlan> parts, String from, int before) throws BuildException {
+        Optional<StagePlan> named = named(parts, from, before);
         if (named.isPresent() || !from.matches("[0-9]{1,6}")) {
             return named;
         }
@@ -141,14 +141,14 @@ record BuildPlan(
     }
 
     /// The classic builder runs all stages up to the target, so a stage with tests counts even if no other uses it.
-    private static Set<Integer> needed(List<Part> parts, int target, BuildHistory builder) throws BuildException {
+    private static Set<Integer> needed(List<StagePlan> parts, int target, BuildHistory builder) throws BuildException {
         Set<Integer> needed = new TreeSet<>();
         Deque<Integer> open = new ArrayDeque<>(List.of(target));
         if (builder == BuildHistory.CLASSIC) {
             IntStream.range(0, target).forEach(open::add);
         }
         while (!open.isEmpty()) {
-            Part part = parts.get(open.pop());
+            StagePlan part = parts.get(open.pop());
             if (needed.add(part.index())) {
                 named(parts, part.base(), part.index()).ifPresent(base -> open.push(base.index()));
                 for (Instruction step : part.steps()) {

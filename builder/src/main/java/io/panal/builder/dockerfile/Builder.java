@@ -30,11 +30,11 @@ public final class Builder {
             ImageFiles.class,
             CopiedFiles.class,
             CopiedFiles.Source.class,
-            CopiedFiles.Writing.class,
+            CopiedFiles.LayerWriter.class,
             Permissions.class,
             Globs.Exclusions.class,
             AddedArchives.class,
-            FileSet.Placed.class,
+            FileSet.IndexedEntry.class,
             FileSet.Slice.class,
             // An instance, so that the class also loads those that it needs.
             Accounts.none().getClass(),
@@ -43,17 +43,17 @@ public final class Builder {
     static final int LARGEST_TEXT_BYTES = 1 << 20;
 
     private final Build build;
-    private final Build.Surroundings here;
-    private final Build.Telling telling;
+    private final Build.Environment here;
+    private final Build.ProgressListener telling;
     private final BuildPlan plan;
     private final StepImages images;
     /// Limits the number of steps that run at the same time.
     private final Semaphore turns =
             new Semaphore(Math.max(2, Runtime.getRuntime().availableProcessors()));
-    private final Map<Integer, FutureTask<Stage.Made>> stages = new TreeMap<>();
+    private final Map<Integer, FutureTask<Stage.Result>> stages = new TreeMap<>();
     private final AtomicReference<Optional<Exception>> failure = new AtomicReference<>(Optional.empty());
 
-    private Builder(Build build, Build.Surroundings here, Build.Telling telling, BuildPlan plan) {
+    private Builder(Build build, Build.Environment here, Build.ProgressListener telling, BuildPlan plan) {
         this.build = build;
         this.here = here;
         this.telling = telling;
@@ -65,10 +65,10 @@ public final class Builder {
     ///
     /// @return the image of the last stage, or of the requested one
     /// @throws IOException with a message for users
-    public static StoredImage run(Build build, Build.Surroundings here, Build.Telling telling)
+    public static StoredImage run(Build build, Build.Environment here, Build.ProgressListener telling)
             throws IOException, InterruptedException {
         try (FileSet context = FileSet.open(build.context())) {
-            Dockerfile.Read read = Dockerfile.read(build.dockerfile());
+            Dockerfile.ParseResult read = Dockerfile.read(build.dockerfile());
             BuildPlan plan = BuildPlan.of(read.instructions(), build.options());
             Checks.of(read, plan).withArguments(build.options().arguments()).tell(telling);
             context.leaveOut(Globs.Exclusions.of(build.ignored()));
@@ -138,7 +138,7 @@ public final class Builder {
     }
 
     private static Optional<String> text(FileSet files, String name) throws IOException {
-        Optional<FileSet.Placed> file = files.find(name);
+        Optional<FileSet.IndexedEntry> file = files.find(name);
         if (file.isPresent() && files.size(file.get()) > LARGEST_TEXT_BYTES) {
             throw new BuildException(
                     "%s is too large: %d bytes, and the limit is 1 MiB".formatted(name, files.size(file.get())));
@@ -152,14 +152,14 @@ public final class Builder {
         int total = total();
         int number = 1;
         for (Instruction each : plan.before()) {
-            Build.Heading heading = new Build.Heading("", number++, total, each.text(), new Build.Place(0, 0));
+            Build.Heading heading = new Build.Heading("", number++, total, each.text(), new Build.StagePosition(0, 0));
             telling.begins(heading).ends(false);
         }
         try (MountedFiles mounted = new MountedFiles(images, here.scratch(), context);
                 ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int index : plan.needed()) {
-                BuildPlan.Part part = plan.parts().get(index);
-                Stage stage = new Stage(this, part, new Stage.Numbers(number, total), context, mounted);
+                BuildPlan.StagePlan part = plan.parts().get(index);
+                Stage stage = new Stage(this, part, new Stage.StepNumbers(number, total), context, mounted);
                 stages.put(index, new FutureTask<>(() -> run(stage, scope)));
                 number += 1 + part.steps().size();
             }
@@ -191,7 +191,7 @@ public final class Builder {
     }
 
     /// Runs a stage. Its failure ends the other stages.
-    private Stage.Made run(Stage stage, ExecutorService scope) throws IOException, InterruptedException {
+    private Stage.Result run(Stage stage, ExecutorService scope) throws IOException, InterruptedException {
         try {
             return stage.run();
         } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -206,8 +206,8 @@ public final class Builder {
     }
 
     /// Waits for a stage and returns its result.
-    Stage.Made made(int index) throws IOException, InterruptedException {
-        FutureTask<Stage.Made> stage = stages.get(index);
+    Stage.Result made(int index) throws IOException, InterruptedException {
+        FutureTask<Stage.Result> stage = stages.get(index);
         if (stage == null) {
             throw new BuildException("only a trigger of the base image uses stage %s: use it in a step too"
                     .formatted(plan.parts().get(index).name()));
@@ -236,11 +236,11 @@ public final class Builder {
                 case Build.Context.Image image -> new Source.Image(here.bases().image(image.name(), platform));
             };
         }
-        Optional<BuildPlan.Part> stage = plan.source(from, index);
+        Optional<BuildPlan.StagePlan> stage = plan.source(from, index);
         if (stage.isEmpty()) {
             return new Source.Image(here.bases().image(from, platform));
         }
-        Stage.Made made = made(stage.get().index());
+        Stage.Result made = made(stage.get().index());
         return new Source.Image(
                 made.image().orElseThrow(() -> new BuildException("stage %s has no files".formatted(from))));
     }
@@ -266,11 +266,11 @@ public final class Builder {
         return build;
     }
 
-    Build.Surroundings here() {
+    Build.Environment here() {
         return here;
     }
 
-    Build.Telling telling() {
+    Build.ProgressListener telling() {
         return telling;
     }
 

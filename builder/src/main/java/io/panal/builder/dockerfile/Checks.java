@@ -12,28 +12,28 @@ import java.util.TreeSet;
 /// Finds probable mistakes in a Dockerfile.
 ///
 /// Source: Docker's build checks. The names and messages are those of Docker 28.5.
-record Checks(List<Found> found, String directive) {
+record Checks(List<Violation> found, String directive) {
     private static final Set<String> LAST_COUNTS = Set.of("CMD", "ENTRYPOINT", "HEALTHCHECK");
 
-    private record Found(String rule, String text, int line) {}
+    private record Violation(String rule, String text, int line) {}
 
-    static Checks of(Dockerfile.Read read, BuildPlan plan) {
-        List<Found> found = new ArrayList<>();
+    static Checks of(Dockerfile.ParseResult read, BuildPlan plan) {
+        List<Violation> found = new ArrayList<>();
         for (int line : read.gaps()) {
-            found.add(new Found("NoEmptyContinuation", "Empty continuation line", line));
+            found.add(new Violation("NoEmptyContinuation", "Empty continuation line", line));
         }
         casing(read.instructions(), found);
         Set<String> names = new HashSet<>();
-        for (BuildPlan.Part part : plan.parts()) {
+        for (BuildPlan.StagePlan part : plan.parts()) {
             int line = part.from().line();
             if (part.isNamed() && !names.add(part.name())) {
-                found.add(new Found(
+                found.add(new Violation(
                         "DuplicateStageName",
                         "Duplicate stage name \"%s\", stage names should be unique".formatted(part.name()),
                         line));
             }
             if (part.isNamed() && Set.of("scratch", "context").contains(part.name())) {
-                found.add(new Found(
+                found.add(new Violation(
                         "ReservedStageName",
                         "Stage name should not use the same name as reserved stage \"%s\"".formatted(part.name()),
                         line));
@@ -43,14 +43,14 @@ record Checks(List<Found> found, String directive) {
         return new Checks(List.copyOf(found), read.directives().check());
     }
 
-    private static void casing(List<Instruction> instructions, List<Found> found) {
+    private static void casing(List<Instruction> instructions, List<Violation> found) {
         long small = instructions.stream().filter(Checks::isSmall).count();
         boolean mostlySmall = 2 * small > instructions.size();
         for (Instruction each : instructions) {
             String written = each.text().split("\\s+", 2)[0];
             String expected = mostlySmall ? each.word().toLowerCase(Locale.ROOT) : each.word();
             if (!written.equals(expected)) {
-                found.add(new Found(
+                found.add(new Violation(
                         "ConsistentInstructionCasing",
                         "Command '%s' should match the case of the command majority (%s)"
                                 .formatted(written, mostlySmall ? "lowercase" : "uppercase"),
@@ -63,33 +63,33 @@ record Checks(List<Found> found, String directive) {
         return instruction.text().startsWith(instruction.word().toLowerCase(Locale.ROOT));
     }
 
-    private static void stage(BuildPlan.Part part, boolean continues, List<Found> found) {
+    private static void stage(BuildPlan.StagePlan part, boolean continues, List<Violation> found) {
         Set<String> seen = new HashSet<>();
         for (Instruction each : part.steps()) {
             String word = each.word();
             if (LAST_COUNTS.contains(word) && !seen.add(word)) {
-                found.add(new Found(
+                found.add(new Violation(
                         "MultipleInstructionsDisallowed",
                         "Multiple %s instructions should not be used in the same stage because only the last one will be used"
                                 .formatted(word),
                         each.line()));
             }
             if (Set.of("CMD", "ENTRYPOINT").contains(word) && each.list().isEmpty()) {
-                found.add(new Found(
+                found.add(new Violation(
                         "JSONArgsRecommended",
                         "JSON arguments recommended for %s to prevent unintended behavior related to OS signals"
                                 .formatted(word),
                         each.line()));
             }
             if (word.equals("MAINTAINER")) {
-                found.add(new Found(
+                found.add(new Violation(
                         "MaintainerDeprecated",
                         "Maintainer instruction is deprecated in favor of using label",
                         each.line()));
             }
             boolean old = !each.rest().split("\\s+", 2)[0].contains("=");
             if (Set.of("ENV", "LABEL").contains(word) && old) {
-                found.add(new Found(
+                found.add(new Violation(
                         "LegacyKeyValueFormat",
                         "\"%s key=value\" should be used instead of legacy \"%s key value\" format"
                                 .formatted(word, word),
@@ -99,7 +99,7 @@ record Checks(List<Found> found, String directive) {
                     && seen.add(word)
                     && !continues
                     && !each.rest().matches("[/$\"'].*")) {
-                found.add(new Found(
+                found.add(new Violation(
                         "WorkdirRelativePath",
                         "Relative workdir \"%s\" can have unexpected results if the base image changes"
                                 .formatted(each.rest()),
@@ -116,10 +116,10 @@ record Checks(List<Found> found, String directive) {
     /// Reports the mistakes, except those of the rules in `# check=skip=...`.
     ///
     /// @throws BuildException if there are any and the Dockerfile contains `# check=error=true`
-    void tell(Build.Telling telling) throws BuildException {
+    void tell(Build.ProgressListener telling) throws BuildException {
         Set<String> skipped = new HashSet<>(List.of(option("skip").split("\\s*,\\s*")));
         Set<String> broken = new TreeSet<>();
-        for (Found each : found) {
+        for (Violation each : found) {
             if (!skipped.contains("all") && !skipped.contains(each.rule())) {
                 telling.warn(each.rule(), each.text(), each.line());
                 broken.add(each.rule());

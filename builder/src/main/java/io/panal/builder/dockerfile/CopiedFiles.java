@@ -19,7 +19,7 @@ import java.util.Optional;
 /// The files that a `COPY` or `ADD` writes into a layer.
 ///
 /// @param sources the sources, in the order of copying
-record CopiedFiles(List<Source> sources, Manner manner) {
+record CopiedFiles(List<Source> sources, CopyOptions manner) {
     /// A file or directory to copy.
     ///
     /// @param path the path in its file set, after links were followed
@@ -31,8 +31,8 @@ record CopiedFiles(List<Source> sources, Manner manner) {
         }
 
         /// The files of a directory by their relative paths. A single file has the empty path.
-        private Map<String, FileSet.Placed> tree(Globs.Exclusions excluded) {
-            Map<String, FileSet.Placed> tree = files.below(path);
+        private Map<String, FileSet.IndexedEntry> tree(Globs.Exclusions excluded) {
+            Map<String, FileSet.IndexedEntry> tree = files.below(path);
             tree.keySet().removeIf(excluded::leavesOut);
             if (!isDirectory()) {
                 files.find(path).ifPresent(placed -> tree.put("", placed));
@@ -47,7 +47,7 @@ record CopiedFiles(List<Source> sources, Manner manner) {
     /// @param chown `user[:group]`; empty for root
     /// @param excluded patterns for paths relative to the copied directories
     /// @param keepsOwners whether files keep their owners, as those of another stage do
-    record Manner(
+    record CopyOptions(
             String destination, String chown, Permissions chmod, Globs.Exclusions excluded, boolean keepsOwners) {}
 
     /// A hash of the files and their attributes, except their times.
@@ -56,7 +56,7 @@ record CopiedFiles(List<Source> sources, Manner manner) {
         for (Source source : sources) {
             hash.update(FileNames.bytes("%s %b\n".formatted(source.name(), source.isDirectory())));
             FileSet files = source.files();
-            for (Map.Entry<String, FileSet.Placed> each :
+            for (Map.Entry<String, FileSet.IndexedEntry> each :
                     source.tree(manner.excluded()).entrySet()) {
                 TarEntry entry = each.getValue().entry();
                 hash.update(FileNames.bytes(String.join(
@@ -96,7 +96,7 @@ record CopiedFiles(List<Source> sources, Manner manner) {
             throw new BuildException(
                     "When using COPY with more than one source file, the destination must be a directory and end with a /");
         }
-        Writing writing = new Writing(layer, places, owner, manner.chmod());
+        LayerWriter writing = new LayerWriter(layer, places, owner, manner.chmod());
         for (Source source : sources) {
             Optional<TarReader> archive = archives.find(source);
             if (archive.isPresent()) {
@@ -112,7 +112,7 @@ record CopiedFiles(List<Source> sources, Manner manner) {
         }
     }
 
-    private void tree(Writing writing, Source source) throws IOException {
+    private void tree(LayerWriter writing, Source source) throws IOException {
         String to = writing.places().directory(manner.destination());
         writing.directory(to);
         String name = source.name();
@@ -123,7 +123,7 @@ record CopiedFiles(List<Source> sources, Manner manner) {
         if (source.isDirectory()) {
             writing.directory(root);
         }
-        for (Map.Entry<String, FileSet.Placed> each :
+        for (Map.Entry<String, FileSet.IndexedEntry> each :
                 source.tree(manner.excluded()).entrySet()) {
             String target = each.getKey().isEmpty() ? root : root + "/" + each.getKey();
             writing.put(target, source.files(), each.getValue());
@@ -131,7 +131,7 @@ record CopiedFiles(List<Source> sources, Manner manner) {
     }
 
     /// The layer that is being written.
-    record Writing(TarWriter layer, ImagePaths places, Optional<TarEntry.Owner> owner, Permissions chmod) {
+    record LayerWriter(TarWriter layer, ImagePaths places, Optional<TarEntry.Owner> owner, Permissions chmod) {
         /// Adds a directory that is not among the copied files, unless it exists.
         void directory(String path) throws IOException {
             if (!path.isEmpty() && !Files.isDirectory(FileNames.path(path)) && places.isFirst(path)) {
@@ -140,7 +140,7 @@ record CopiedFiles(List<Source> sources, Manner manner) {
             }
         }
 
-        void put(String target, FileSet files, FileSet.Placed file) throws IOException {
+        void put(String target, FileSet files, FileSet.IndexedEntry file) throws IOException {
             TarEntry source = files.standalone(file);
             TarEntry entry = chmod.applied(owner.map(source::ownedBy).orElse(source));
             Path there = FileNames.path(target);

@@ -82,7 +82,7 @@ final class CopySources implements AutoCloseable {
     /// Downloads a git repository or a file.
     ///
     /// @param entrusted provides the client's ssh agent
-    void fetch(String address, Build.Entrusted entrusted) throws IOException, InterruptedException {
+    void fetch(String address, Build.SecretProvider entrusted) throws IOException, InterruptedException {
         Optional<Repositories.Address> repository = Repositories.address(address);
         if (repository.isPresent()) {
             Path archive = file();

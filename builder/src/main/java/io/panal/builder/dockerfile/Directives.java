@@ -45,6 +45,6 @@ record Directives(char escape, String check) {
 
     private static BuildException wrong(int line, String reason) {
         return new BuildException("dockerfile parse error on line %d: %s".formatted(line, reason))
-                .at(new Instruction.Place(line, line, '\\'));
+                .at(new Instruction.Location(line, line, '\\'));
     }
 }

@@ -1,7 +1,7 @@
 package io.panal.builder.dockerfile;
 
 import io.panal.builder.dockerfile.Instruction.Document;
-import io.panal.builder.dockerfile.Instruction.Place;
+import io.panal.builder.dockerfile.Instruction.Location;
 import io.panal.core.text.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,13 +57,13 @@ final class Dockerfile {
     }
 
     /// @param gaps lines of instructions that continue after an empty line; the first line is 1
-    record Read(Directives directives, List<Instruction> instructions, List<Integer> gaps) {}
+    record ParseResult(Directives directives, List<Instruction> instructions, List<Integer> gaps) {}
 
     static List<Instruction> parse(String text) throws BuildException {
         return read(text).instructions();
     }
 
-    static Read read(String text) throws BuildException {
+    static ParseResult read(String text) throws BuildException {
         var budget = new TextBudget();
         budget.spend(text.chars().filter(each -> each == '\n').count(), text.length());
         List<String> lines = List.of(text.replaceFirst("^\ufeff", "").split("\r?\n", -1));
@@ -71,7 +71,7 @@ final class Dockerfile {
         while (file.at < lines.size()) {
             file.next();
         }
-        return new Read(file.directives, List.copyOf(file.instructions), List.copyOf(file.gaps));
+        return new ParseResult(file.directives, List.copyOf(file.instructions), List.copyOf(file.gaps));
     }
 
     private static boolean isComment(String line) {
@@ -104,7 +104,7 @@ final class Dockerfile {
         String text = open.toString().strip();
         if (!text.isEmpty()) {
             List<Document> documents = documents(text, first);
-            instructions.add(instruction(new Place(first, at, directives.escape()), text, documents, budget));
+            instructions.add(instruction(new Location(first, at, directives.escape()), text, documents, budget));
         }
     }
 
@@ -113,14 +113,14 @@ final class Dockerfile {
         if (!DOCUMENTED.matcher(text).matches()) {
             return documents;
         }
-        for (HereDocuments.Named named : HereDocuments.of(text)) {
+        for (HereDocuments.Marker named : HereDocuments.of(text)) {
             StringBuilder content = new StringBuilder();
             while (at < lines.size() && !named.endsWith(lines.get(at))) {
                 content.append(lines.get(at++)).append('\n');
             }
             if (at == lines.size()) {
                 throw new BuildException("dockerfile parse error on line %d: unterminated heredoc".formatted(first))
-                        .at(new Place(first, first, directives.escape()));
+                        .at(new Location(first, first, directives.escape()));
             }
             at++;
             documents.add(named.of(content.toString()));
@@ -135,11 +135,11 @@ final class Dockerfile {
 
     /// As [#instruction(String)], for one of several.
     static Instruction instruction(String text, TextBudget budget) throws BuildException {
-        return instruction(Place.NONE, text, List.of(), budget);
+        return instruction(Location.NONE, text, List.of(), budget);
     }
 
     /// @param text the instruction on one line
-    static Instruction instruction(Place place, String text, List<Document> documents, TextBudget budget)
+    static Instruction instruction(Location place, String text, List<Document> documents, TextBudget budget)
             throws BuildException {
         budget.spend(4, text.length());
         String[] parts = text.split("\\s+", 2);

@@ -2,7 +2,7 @@ package io.panal.builder.dockerfile;
 
 import io.panal.core.Hashes;
 import io.panal.images.client.TimedBody;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.outside.WebClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,7 +54,7 @@ final class Downloads {
         }
         String path = uri.getPath() == null ? "" : uri.getPath();
         String name = path.substring(path.lastIndexOf('/') + 1);
-        try (var client = new WebClient(Outside.ofProcess(), CONNECT_TIMEOUT)) {
+        try (var client = new WebClient(OutboundSettings.ofProcess(), CONNECT_TIMEOUT)) {
             HttpResponse<InputStream> response = follow(client, uri, !checksum.isEmpty());
             try (InputStream body = response.body()) {
                 if (response.statusCode() >= FIRST_ERROR) {

@@ -26,11 +26,11 @@ final class FileSet implements AutoCloseable {
 
     private final FileChannel channel;
     private final ListBudget budget = new ListBudget();
-    private final TreeMap<String, Placed> files = new TreeMap<>();
+    private final TreeMap<String, IndexedEntry> files = new TreeMap<>();
 
     /// @param entry shares its name with the set's key, and its owner with the file before, to save memory
     /// @param offset the offset of the file's content in the archive
-    record Placed(TarEntry entry, long offset) {}
+    record IndexedEntry(TarEntry entry, long offset) {}
 
     private FileSet(FileChannel channel) {
         this.channel = channel;
@@ -47,7 +47,7 @@ final class FileSet implements AutoCloseable {
                 TarEntry entry =
                         next.get().called(FileNames.clean(next.get().name())).ownedBy(owner);
                 set.budget.spend(entry.name(), entry.link(), entry.capabilities());
-                set.files.put(entry.name(), new Placed(entry, tar.position()));
+                set.files.put(entry.name(), new IndexedEntry(entry, tar.position()));
             }
         } catch (IOException | RuntimeException failed) {
             set.close();
@@ -61,7 +61,7 @@ final class FileSet implements AutoCloseable {
     /// @param entry name and attributes of the file
     static FileSet single(Path file, TarEntry entry) throws IOException {
         FileSet set = new FileSet(FileChannel.open(file));
-        set.files.put(FileNames.clean(entry.name()), new Placed(entry, 0));
+        set.files.put(FileNames.clean(entry.name()), new IndexedEntry(entry, 0));
         return set;
     }
 
@@ -73,7 +73,7 @@ final class FileSet implements AutoCloseable {
     }
 
     /// Finds a file by path, and follows links inside the archive.
-    Optional<Placed> find(String path) {
+    Optional<IndexedEntry> find(String path) {
         return resolve(FileNames.clean(path), 0).map(files::get);
     }
 
@@ -89,7 +89,7 @@ final class FileSet implements AutoCloseable {
         String found = "";
         for (String part : path.split("/", -1)) {
             String here = found.isEmpty() ? part : found + "/" + part;
-            Placed placed = here.isEmpty() ? null : files.get(here);
+            IndexedEntry placed = here.isEmpty() ? null : files.get(here);
             if (placed != null && placed.entry().kind() == TarEntry.Kind.SYMBOLIC_LINK) {
                 String link = placed.entry().link();
                 String to = link.startsWith("/") ? link : found + "/" + link;
@@ -103,15 +103,15 @@ final class FileSet implements AutoCloseable {
     }
 
     boolean isDirectory(String path) {
-        Placed placed = files.get(path);
+        IndexedEntry placed = files.get(path);
         return placed == null || placed.entry().kind() == TarEntry.Kind.DIRECTORY;
     }
 
     /// All files below a directory, by relative path.
-    Map<String, Placed> below(String directory) {
+    Map<String, IndexedEntry> below(String directory) {
         String prefix = directory.isEmpty() ? "" : directory + "/";
-        Map<String, Placed> below = new TreeMap<>();
-        for (Map.Entry<String, Placed> each : files.tailMap(prefix, true).entrySet()) {
+        Map<String, IndexedEntry> below = new TreeMap<>();
+        for (Map.Entry<String, IndexedEntry> each : files.tailMap(prefix, true).entrySet()) {
             if (!each.getKey().startsWith(prefix)) {
                 break;
             }
@@ -135,8 +135,8 @@ final class FileSet implements AutoCloseable {
     }
 
     /// The content of a file. A hard link has the content of its target.
-    InputStream content(Placed placed) throws IOException {
-        Placed real = placed.entry().kind() == TarEntry.Kind.HARD_LINK
+    InputStream content(IndexedEntry placed) throws IOException {
+        IndexedEntry real = placed.entry().kind() == TarEntry.Kind.HARD_LINK
                 ? Optional.ofNullable(files.get(FileNames.clean(placed.entry().link())))
                         .orElseThrow(() -> new BuildException("the context contains a hard link to a missing file: "
                                 + FileNames.shown(placed.entry().link())))
@@ -145,7 +145,7 @@ final class FileSet implements AutoCloseable {
     }
 
     /// The entry of a file for another archive, where a hard link becomes a file of its own.
-    TarEntry standalone(Placed placed) {
+    TarEntry standalone(IndexedEntry placed) {
         TarEntry entry = placed.entry();
         if (entry.kind() != TarEntry.Kind.HARD_LINK) {
             return entry;
@@ -158,15 +158,15 @@ final class FileSet implements AutoCloseable {
     }
 
     /// The size of a file. A hard link has the size of its target.
-    long size(Placed placed) {
-        Placed target = files.get(FileNames.clean(placed.entry().link()));
+    long size(IndexedEntry placed) {
+        IndexedEntry target = files.get(FileNames.clean(placed.entry().link()));
         return placed.entry().kind() == TarEntry.Kind.HARD_LINK && target != null
                 ? target.entry().sizeBytes()
                 : placed.entry().sizeBytes();
     }
 
     /// Adds a file's content to a hash.
-    void update(MessageDigest hash, Placed placed) throws IOException {
+    void update(MessageDigest hash, IndexedEntry placed) throws IOException {
         try (InputStream content = content(placed)) {
             byte[] piece = new byte[Math.clamp(size(placed), 1, 1 << 16)];
             for (int count = content.read(piece); count >= 0; count = content.read(piece)) {

@@ -18,7 +18,7 @@ final class HereDocuments {
     private HereDocuments() {}
 
     /// A here-document whose lines are not read yet.
-    record Named(String name, boolean fills, boolean stripsTabs) {
+    record Marker(String name, boolean fills, boolean stripsTabs) {
         /// Whether a line ends the document.
         boolean endsWith(String line) {
             return (stripsTabs ? line.replaceFirst("^\t+", "") : line).equals(name);
@@ -31,7 +31,7 @@ final class HereDocuments {
     }
 
     /// The here-document that a word refers to; empty for any other word.
-    static Optional<Named> named(String word) throws BuildException {
+    static Optional<Marker> named(String word) throws BuildException {
         Matcher named = NAMED.matcher(word);
         if (!named.matches()) {
             return Optional.empty();
@@ -39,13 +39,13 @@ final class HereDocuments {
         String name = WordSplitter.fill(named.group(2), Map.of(), '\\', new TextBudget());
         return name.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Named(
+                : Optional.of(new Marker(
                         name, name.equals(named.group(2)), !named.group(1).isEmpty()));
     }
 
     /// All here-documents in a line, in order.
-    static List<Named> of(String line) throws BuildException {
-        List<Named> found = new ArrayList<>();
+    static List<Marker> of(String line) throws BuildException {
+        List<Marker> found = new ArrayList<>();
         if (line.contains("<<")) {
             for (String word : raw(line)) {
                 named(word).ifPresent(found::add);

@@ -16,7 +16,7 @@ import java.util.Optional;
 /// @param documents here-documents, in the order of their names
 /// @param budget one budget for all instructions of a build
 record Instruction(
-        Place place,
+        Location place,
         String text,
         String word,
         Map<String, List<String>> flags,
@@ -28,8 +28,8 @@ record Instruction(
     ///     Dockerfile
     /// @param last its last line, including here-documents
     /// @param escape the escape character
-    record Place(int first, int last, char escape) {
-        static final Place NONE = new Place(0, 0, '\\');
+    record Location(int first, int last, char escape) {
+        static final Location NONE = new Location(0, 0, '\\');
     }
 
     /// A here-document.

@@ -77,7 +77,7 @@ final class MountedFiles implements AutoCloseable {
                 .orElseThrow(() -> new BuildException(
                         "failed to compute cache key: \"/%s\": not found".formatted(FileNames.clean(path))));
         var all = new CopiedFiles.Source(files, real, "", false);
-        var manner = new CopiedFiles.Manner("/", "", new Permissions(""), Globs.Exclusions.NONE, false);
+        var manner = new CopiedFiles.CopyOptions("/", "", new Permissions(""), Globs.Exclusions.NONE, false);
         return new CopiedFiles(List.of(all), manner).fingerprint();
     }
 

@@ -35,7 +35,7 @@ public final class RemoteContexts {
 
     /// @param lent the client's ssh agent and tokens, for private repositories
     /// @param archive receives the files, uncompressed
-    public static void fetch(Request request, Build.Entrusted lent, Path archive)
+    public static void fetch(Request request, Build.SecretProvider lent, Path archive)
             throws IOException, InterruptedException {
         Optional<Repositories.Address> repository = repository(request.address());
         if (repository.isPresent()) {

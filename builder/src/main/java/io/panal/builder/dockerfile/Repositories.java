@@ -3,7 +3,7 @@ package io.panal.builder.dockerfile;
 import io.panal.containers.lifecycle.FileArchive;
 import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarWriter;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.outside.TlsFailures;
 import io.panal.kernel.system.FileTrees;
 import java.io.BufferedOutputStream;
@@ -65,7 +65,7 @@ final class Repositories {
     /// @param keepsHistory whether to include `.git`
     /// @param commit the expected commit; empty to accept any
     /// @param lent provides the keys for ssh, or a token; the host's own keys are never used
-    static void fetch(Address address, boolean keepsHistory, String commit, Build.Entrusted lent, Path archive)
+    static void fetch(Address address, boolean keepsHistory, String commit, Build.SecretProvider lent, Path archive)
             throws IOException, InterruptedException {
         Path place = Files.createTempDirectory(archive.getParent(), "repository-");
         try {
@@ -108,7 +108,7 @@ final class Repositories {
     /// The variables that give git the client's agent, or its login or token for this server alone.
     ///
     /// Source: Docker's manual, "Git authentication for remote contexts".
-    private static Map<String, String> credentials(Address address, Build.Entrusted lent) throws IOException {
+    private static Map<String, String> credentials(Address address, Build.SecretProvider lent) throws IOException {
         if (address.isSsh()) {
             return lent.agent("default")
                     .map(socket -> Map.of("SSH_AUTH_SOCK", socket.toString()))
@@ -143,7 +143,7 @@ final class Repositories {
         return variables;
     }
 
-    private static Optional<String> text(Build.Entrusted lent, String secret) throws IOException {
+    private static Optional<String> text(Build.SecretProvider lent, String secret) throws IOException {
         return lent.secret(secret).map(bytes -> new String(bytes, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", ""));
     }
 
@@ -187,7 +187,7 @@ final class Repositories {
                     .redirectError(complaints.toFile());
             Map<String, String> environment = builder.environment();
             environment.keySet().removeAll(Set.of("SSH_AUTH_SOCK", "XDG_CONFIG_HOME"));
-            environment.putAll(Outside.ofProcess().variables());
+            environment.putAll(OutboundSettings.ofProcess().variables());
             if (environment.containsKey("SSL_CERT_FILE")) {
                 // Debian's git does not read OpenSSL's variables.
                 environment.putIfAbsent("GIT_SSL_CAINFO", environment.get("SSL_CERT_FILE"));

@@ -38,7 +38,7 @@ final class RunMounts {
     private RunMounts() {}
 
     /// One `--mount`.
-    record Wish(String type, Map<String, String> fields) {
+    record MountSpec(String type, Map<String, String> fields) {
         String field(String name) {
             return fields.getOrDefault(name, "");
         }
@@ -81,7 +81,7 @@ final class RunMounts {
     /// Finds errors that do not depend on variables.
     static void check(Instruction instruction) throws BuildException {
         for (String text : instruction.flags().getOrDefault("mount", List.of())) {
-            Wish wish = parse(text);
+            MountSpec wish = parse(text);
             if (wish.field("from").contains("$")) {
                 throw new BuildException(
                         "variable expansion is not supported for --mount=from, define a new stage with FROM using ARG from global scope as a workaround");
@@ -111,20 +111,20 @@ final class RunMounts {
         return sources;
     }
 
-    static List<Wish> wishes(Instruction instruction, Map<String, String> variables) throws BuildException {
-        List<Wish> wishes = new ArrayList<>();
+    static List<MountSpec> wishes(Instruction instruction, Map<String, String> variables) throws BuildException {
+        List<MountSpec> wishes = new ArrayList<>();
         for (String text : instruction.flags().getOrDefault("mount", List.of())) {
             Map<String, String> filled = new LinkedHashMap<>();
-            Wish wish = parse(text);
+            MountSpec wish = parse(text);
             for (Map.Entry<String, String> field : wish.fields().entrySet()) {
                 filled.put(field.getKey(), instruction.fill(field.getValue(), variables));
             }
-            wishes.add(new Wish(wish.type(), filled));
+            wishes.add(new MountSpec(wish.type(), filled));
         }
         return wishes;
     }
 
-    private static Wish parse(String text) throws BuildException {
+    private static MountSpec parse(String text) throws BuildException {
         Map<String, String> fields = new LinkedHashMap<>();
         for (String pair : text.split(",", -1)) {
             String[] parts = pair.split("=", 2);
@@ -156,6 +156,6 @@ final class RunMounts {
         if (!Set.of("", "shared", "private", "locked").contains(fields.getOrDefault("sharing", ""))) {
             throw new BuildException("unsupported sharing value \"%s\"".formatted(fields.get("sharing")));
         }
-        return new Wish(type, Map.copyOf(fields));
+        return new MountSpec(type, Map.copyOf(fields));
     }
 }

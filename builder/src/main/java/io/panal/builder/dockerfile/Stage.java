@@ -26,8 +26,8 @@ final class Stage {
     private static final List<String> END = List.of("end");
 
     private final Builder builder;
-    private final BuildPlan.Part part;
-    private final Numbers numbers;
+    private final BuildPlan.StagePlan part;
+    private final StepNumbers numbers;
     private final FileSet context;
     private final BuildVariables scope;
     private final Metadata metadata = new Metadata();
@@ -46,14 +46,14 @@ final class Stage {
     private final List<Build.Step> undecided = new ArrayList<>();
 
     /// @param first number of the stage's first step in the whole build
-    record Numbers(int first, int total) {}
+    record StepNumbers(int first, int total) {}
 
     /// The result of a stage.
     ///
     /// @param settings instructions that are in `draft`, but not yet in the image
-    record Made(Optional<StoredImage> image, ImageDraft draft, List<String> settings) {}
+    record Result(Optional<StoredImage> image, ImageDraft draft, List<String> settings) {}
 
-    Stage(Builder builder, BuildPlan.Part part, Numbers numbers, FileSet context, MountedFiles mounted) {
+    Stage(Builder builder, BuildPlan.StagePlan part, StepNumbers numbers, FileSet context, MountedFiles mounted) {
         this.builder = builder;
         this.part = part;
         this.numbers = numbers;
@@ -64,7 +64,7 @@ final class Stage {
         this.commands = new StageCommands(builder, part.index(), mounted);
     }
 
-    Made run() throws IOException, InterruptedException {
+    Result run() throws IOException, InterruptedException {
         step(part.from(), this::begin);
         for (Instruction each : part.steps()) {
             step(each, () -> follow(each));
@@ -86,15 +86,15 @@ final class Stage {
             finish();
         }
         decide(false);
-        return new Made(image, draft, List.copyOf(settings));
+        return new Result(image, draft, List.copyOf(settings));
     }
 
-    private interface Work {
+    private interface StepAction {
         void run() throws IOException, InterruptedException;
     }
 
-    private void step(Instruction instruction, Work work) throws IOException, InterruptedException {
-        boolean makesFiles = instruction.word().equals("FROM") || BuildPlan.Part.makesFiles(instruction);
+    private void step(Instruction instruction, StepAction work) throws IOException, InterruptedException {
+        boolean makesFiles = instruction.word().equals("FROM") || BuildPlan.StagePlan.makesFiles(instruction);
         place += makesFiles ? 1 : 0;
         Build.Step step = builder.telling()
                 .begins(new Build.Heading(
@@ -102,7 +102,7 @@ final class Stage {
                         number++,
                         numbers.total(),
                         instruction.text(),
-                        new Build.Place(makesFiles ? place : 0, part.places())));
+                        new Build.StagePosition(makesFiles ? place : 0, part.places())));
         told = Optional.of(step);
         isCached = false;
         isSetting = false;
@@ -147,10 +147,10 @@ final class Stage {
     /// Finds the image or stage that this one begins with, and runs its triggers.
     private void begin() throws IOException, InterruptedException {
         Optional<Build.Context> replaced = builder.context(part.base());
-        Optional<BuildPlan.Part> stage =
+        Optional<BuildPlan.StagePlan> stage =
                 replaced.isPresent() ? Optional.empty() : builder.plan().base(part);
         if (stage.isPresent()) {
-            Made made = builder.made(stage.get().index());
+            Result made = builder.made(stage.get().index());
             image = made.image();
             draft = made.draft().copy();
             settings = new ArrayList<>(made.settings());
@@ -264,14 +264,14 @@ final class Stage {
     }
 
     /// Creates the image of a step.
-    private interface Making {
+    private interface ImageFactory {
         StoredImage image(String name) throws IOException, InterruptedException;
     }
 
     /// Uses the cached image of a step, or creates it.
     ///
     /// @param keys each identifies the step; the one that is computed fastest comes first
-    private void become(List<String> keys, Making making) throws IOException, InterruptedException {
+    private void become(List<String> keys, ImageFactory making) throws IOException, InterruptedException {
         List<String> names =
                 keys.stream().map(key -> StepImages.name(image, settings, key)).toList();
         Optional<StoredImage> made = found(names);
@@ -315,7 +315,7 @@ final class Stage {
 
     private void run(Instruction instruction) throws IOException, InterruptedException {
         StoredImage base = image.orElseThrow(() -> new BuildException("RUN needs files: nothing is in the image yet"));
-        try (StageCommands.Prepared prepared = commands.prepare(instruction, draft, scope)) {
+        try (StageCommands.PreparedCommand prepared = commands.prepare(instruction, draft, scope)) {
             note(history().command(prepared.shown()), false);
             become(List.of(prepared.key()), name -> {
                 Build.Command command = prepared.command(base.lastingName());

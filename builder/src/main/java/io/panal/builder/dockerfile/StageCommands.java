@@ -35,19 +35,19 @@ final class StageCommands {
     /// @param known the build's arguments, as `docker history` shows them before the command
     /// @param script a file that the command runs; empty for none
     /// @param mounts the mounts with the sources of their files
-    record WordSplitter(List<String> words, String known, Optional<Path> script, List<MountRequest> mounts) {}
+    record CommandParts(List<String> words, String known, Optional<Path> script, List<MountRequest> mounts) {}
 
     /// @param source empty for the context, and for mounts without files
-    private record MountRequest(RunMounts.Wish wish, Optional<Builder.Source> source) {}
+    private record MountRequest(RunMounts.MountSpec wish, Optional<Builder.Source> source) {}
 
-    final class Prepared implements AutoCloseable {
+    final class PreparedCommand implements AutoCloseable {
         private final Instruction instruction;
         private final ImageDraft draft;
-        private final WordSplitter words;
+        private final CommandParts words;
         private final List<String> environment;
         private final List<String> proxies;
 
-        private Prepared(Instruction instruction, ImageDraft draft, WordSplitter words, BuildVariables scope) {
+        private PreparedCommand(Instruction instruction, ImageDraft draft, CommandParts words, BuildVariables scope) {
             this.instruction = instruction;
             this.draft = draft.copy();
             this.words = words;
@@ -121,11 +121,11 @@ final class StageCommands {
         }
     }
 
-    Prepared prepare(Instruction instruction, ImageDraft draft, BuildVariables scope)
+    PreparedCommand prepare(Instruction instruction, ImageDraft draft, BuildVariables scope)
             throws IOException, InterruptedException {
         Map<String, String> variables = scope.variables(draft.environment());
         List<MountRequest> mounts = new ArrayList<>();
-        for (RunMounts.Wish wish : RunMounts.wishes(instruction, variables)) {
+        for (RunMounts.MountSpec wish : RunMounts.wishes(instruction, variables)) {
             String from = wish.field("from");
             mounts.add(new MountRequest(
                     wish, from.isEmpty() ? Optional.empty() : Optional.of(builder.source(from, stage))));
@@ -149,7 +149,7 @@ final class StageCommands {
                 words.set(words.size() - 1, all.toString());
             }
         }
-        return new Prepared(instruction, draft, new WordSplitter(words, known, script, mounts), scope);
+        return new PreparedCommand(instruction, draft, new CommandParts(words, known, script, mounts), scope);
     }
 
     private Path script(String text) throws IOException {
@@ -161,9 +161,9 @@ final class StageCommands {
     /// @param environment receives the variables that the mount needs
     private List<Build.Mount> mount(MountRequest requested, String directory, List<String> environment)
             throws IOException {
-        RunMounts.Wish wish = requested.wish();
+        RunMounts.MountSpec wish = requested.wish();
         return switch (wish.type()) {
-            case "tmpfs" -> List.of(new Build.Mount.Memory(wish.target(directory, ""), size(wish.field("size"))));
+            case "tmpfs" -> List.of(new Build.Mount.Tmpfs(wish.target(directory, ""), size(wish.field("size"))));
             case "cache" -> List.of(cache(requested, directory));
             case "secret" -> secret(wish, directory, environment);
             case "ssh" -> agent(wish, directory, environment);
@@ -182,9 +182,9 @@ final class StageCommands {
     }
 
     private Build.Mount cache(MountRequest requested, String directory) throws BuildException {
-        RunMounts.Wish wish = requested.wish();
+        RunMounts.MountSpec wish = requested.wish();
         String target = wish.target(directory, "");
-        Build.Fill fill = requested.source().isEmpty()
+        Build.CacheInitializer fill = requested.source().isEmpty()
                 ? _ -> {}
                 : place -> mounted.write(requested.source().get(), wish.field("source"), place);
         Build.Sharing sharing = switch (wish.field("sharing")) {
@@ -197,7 +197,7 @@ final class StageCommands {
         return new Build.Mount.Cache(cacheId, target, wish.isSet("readonly"), sharing, wish.access("0755"), fill);
     }
 
-    private List<Build.Mount> secret(RunMounts.Wish wish, String directory, List<String> environment)
+    private List<Build.Mount> secret(RunMounts.MountSpec wish, String directory, List<String> environment)
             throws IOException {
         String named = wish.field("id").isEmpty() ? wish.field("source") : wish.field("id");
         Path target = Path.of("/", wish.field("target"));
@@ -224,7 +224,7 @@ final class StageCommands {
                 ByteBuffer.wrap(content.get()), wish.target(directory, "/run/secrets/" + id), wish.access("0400")));
     }
 
-    private List<Build.Mount> agent(RunMounts.Wish wish, String directory, List<String> environment)
+    private List<Build.Mount> agent(RunMounts.MountSpec wish, String directory, List<String> environment)
             throws IOException {
         String id = wish.field("id").isEmpty() ? "default" : wish.field("id");
         Optional<Path> socket = builder.build().entrusted().agent(id);

@@ -58,7 +58,7 @@ final class StageCopies implements AutoCloseable {
         }
         return new CopiedFiles(
                 gathering.sources(),
-                new CopiedFiles.Manner(
+                new CopiedFiles.CopyOptions(
                         destination(directory, words.getLast()),
                         filled("chown"),
                         Permissions.of(filled("chmod")),
@@ -67,7 +67,7 @@ final class StageCopies implements AutoCloseable {
     }
 
     private void add(String word, boolean isChecked) throws IOException, InterruptedException {
-        Optional<HereDocuments.Named> document = HereDocuments.named(word);
+        Optional<HereDocuments.Marker> document = HereDocuments.named(word);
         if (document.isPresent()) {
             for (Instruction.Document each : instruction.documents()) {
                 if (each.name().equals(document.get().name())) {

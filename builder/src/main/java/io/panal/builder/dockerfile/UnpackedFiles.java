@@ -25,14 +25,14 @@ final class UnpackedFiles {
         String real = files.resolve(path)
                 .orElseThrow(() -> new BuildException(
                         "failed to compute cache key: \"/%s\": not found".formatted(FileNames.clean(path))));
-        Optional<FileSet.Placed> itself = files.find(real);
+        Optional<FileSet.IndexedEntry> itself = files.find(real);
         if (!files.isDirectory(real)) {
             write(files, itself.orElseThrow(), target.toAbsolutePath().toString(), keepsOwners);
             return;
         }
         FileArchive.loadClasses();
         boolean _ = PrivateRoot.in(Files.createDirectories(target), List.of(), () -> {
-            for (Map.Entry<String, FileSet.Placed> each : files.below(real).entrySet()) {
+            for (Map.Entry<String, FileSet.IndexedEntry> each : files.below(real).entrySet()) {
                 write(files, each.getValue(), each.getKey(), keepsOwners);
             }
             if (itself.isPresent()) {
@@ -43,7 +43,7 @@ final class UnpackedFiles {
     }
 
     /// Mounts contain no devices, because their meaning depends on the host.
-    private static void write(FileSet files, FileSet.Placed file, String name, boolean keepsOwners) throws IOException {
+    private static void write(FileSet files, FileSet.IndexedEntry file, String name, boolean keepsOwners) throws IOException {
         TarEntry entry = files.standalone(file).called(name);
         if (List.of(TarEntry.Kind.DIRECTORY, TarEntry.Kind.FILE, TarEntry.Kind.SYMBOLIC_LINK)
                 .contains(entry.kind())) {

@@ -202,7 +202,7 @@ class DockerfileTest {
                 CMD true
                 """;
         List<String> told = new ArrayList<>();
-        Build.Telling telling = new Build.Telling() {
+        Build.ProgressListener telling = new Build.ProgressListener() {
             @Override
             public Build.Step begins(Build.Heading heading) {
                 throw new IllegalStateException("no step is made: " + heading);
@@ -213,7 +213,7 @@ class DockerfileTest {
                 told.add(rule + " " + line);
             }
         };
-        Dockerfile.Read read = Dockerfile.read(text);
+        Dockerfile.ParseResult read = Dockerfile.read(text);
 
         assertThatThrownBy(() -> Checks.of(read, plan(text, "")).tell(telling))
                 .hasMessageStartingWith("lint violation found for rules: ConsistentInstructionCasing, JSONArgs");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpServer;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.kernel.testing.RequiresPrograms;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,17 +31,17 @@ class ProxiedSourcesTest {
             }
         });
         proxy.start();
-        Outside.override(Map.of(
+        OutboundSettings.override(Map.of(
                 "HTTP_PROXY", "ann:m@rker@127.0.0.1:" + proxy.getAddress().getPort()));
         try {
             var request = new RemoteContexts.Request(address, "Dockerfile", false);
 
             assertThatIOException()
-                    .isThrownBy(() -> RemoteContexts.fetch(request, Build.Entrusted.NOTHING, directory.resolve("a")))
+                    .isThrownBy(() -> RemoteContexts.fetch(request, Build.SecretProvider.NOTHING, directory.resolve("a")))
                     .withMessageNotContaining("rker");
             assertThat(asked).isNotEmpty().allMatch(url -> url.startsWith(address));
         } finally {
-            Outside.override(Map.of());
+            OutboundSettings.override(Map.of());
             proxy.stop(0);
         }
     }

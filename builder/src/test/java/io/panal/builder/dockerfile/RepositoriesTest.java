@@ -61,7 +61,7 @@ class RepositoriesTest {
             String remote = "127.0.0.1:%d/own.git".formatted(server.getAddress().getPort());
             var address = Repositories.address("http://me:marker-word@" + remote);
 
-            Repositories.fetch(address.orElseThrow(), true, "", Build.Entrusted.NOTHING, archive);
+            Repositories.fetch(address.orElseThrow(), true, "", Build.SecretProvider.NOTHING, archive);
 
             assertThat(Files.readString(archive, StandardCharsets.ISO_8859_1))
                     .contains("url = http://" + remote)
@@ -99,7 +99,7 @@ class RepositoriesTest {
             Files.createDirectory(directory.resolve("scratch"));
             var address = Repositories.address("git://127.0.0.1:%d/served".formatted(port));
 
-            Repositories.fetch(address.orElseThrow(), false, "", Build.Entrusted.NOTHING, archive);
+            Repositories.fetch(address.orElseThrow(), false, "", Build.SecretProvider.NOTHING, archive);
 
             try (FileSet files = FileSet.open(archive)) {
                 assertThat(files.find(".gitconfig")).isPresent();

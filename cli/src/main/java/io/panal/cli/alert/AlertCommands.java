@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The commands behind `alert`. A receiver is a secret with labels; see [Receiver].
+/// The commands behind `alert`. A receiver is a secret with labels; see `Receiver`.
 public final class AlertCommands {
     private static final List<String> NAMES = List.of("add", "ls", "rm", "test");
     private static final ListKind LISTING = new ListKind(

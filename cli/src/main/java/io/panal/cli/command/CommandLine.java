@@ -39,7 +39,7 @@ public final class CommandLine {
             return help(words.subList(1, words.size()), session);
         }
         String word = words.getFirst();
-        Subcommand command = lookup.find(word).orElseThrow(() -> DockerWords.unknown(root.path(), words, session));
+        Subcommand command = lookup.find(word).orElseThrow(() -> DockerOnlyCommands.unknown(root.path(), words, session));
         return run(command, words.subList(1, words.size()), session);
     }
 

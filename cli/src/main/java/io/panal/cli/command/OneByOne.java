@@ -11,13 +11,13 @@ public final class OneByOne {
     private OneByOne() {}
 
     /// The action on one object.
-    public interface Work {
+    public interface ObjectAction {
         void on(String reference) throws CommandFailure, IOException;
     }
 
     /// @return 0, the exit code
     /// @throws CommandFailure after the last object, with a line for each error
-    public static int run(List<String> references, Work work) throws CommandFailure, IOException {
+    public static int run(List<String> references, ObjectAction work) throws CommandFailure, IOException {
         List<String> errors = new ArrayList<>();
         for (String reference : references) {
             try {

@@ -42,7 +42,7 @@ public final class Session implements ClientSession, AutoCloseable {
     private final Streams streams;
     private final HiddenValues hidden = new HiddenValues();
     private final Arguments options;
-    private final Surroundings surroundings;
+    private final Dependencies surroundings;
     private @Nullable EngineClient engine;
     private @Nullable ParallelRequests requests;
     private boolean isHidingValues;
@@ -52,14 +52,14 @@ public final class Session implements ClientSession, AutoCloseable {
     /// @param dial creates a transport to the daemon at an address, without sending anything yet
     /// @param elapsed monotonic time
     /// @param connections how many a command may open to send requests in parallel
-    public record Surroundings(
+    public record Dependencies(
             Function<DaemonAddress, EngineTransport> dial,
             InstantSource clock,
             Supplier<Duration> elapsed,
-            Pause pause,
+            Sleeper pause,
             int connections) {
         /// The real environment.
-        public static final Surroundings REAL = new Surroundings(
+        public static final Dependencies REAL = new Dependencies(
                 HttpConnection::new,
                 InstantSource.system(),
                 () -> Duration.ofNanos(System.nanoTime()),
@@ -67,23 +67,23 @@ public final class Session implements ClientSession, AutoCloseable {
                 ParallelRequests.CONNECTIONS);
 
         /// Surroundings without parallel requests.
-        public Surroundings(
+        public Dependencies(
                 Function<DaemonAddress, EngineTransport> dial,
                 InstantSource clock,
                 Supplier<Duration> elapsed,
-                Pause pause) {
+                Sleeper pause) {
             this(dial, clock, elapsed, pause, 1);
         }
     }
 
     /// Lets time pass.
     @FunctionalInterface
-    public interface Pause {
+    public interface Sleeper {
         void last(Duration duration) throws InterruptedException;
     }
 
     /// @param options the global options (`-H`, `--tlsverify`, ...)
-    public Session(Map<String, String> environment, Streams streams, Arguments options, Surroundings surroundings) {
+    public Session(Map<String, String> environment, Streams streams, Arguments options, Dependencies surroundings) {
         this.environment = environment;
         this.streams = streams;
         this.options = options;
@@ -156,7 +156,7 @@ public final class Session implements ClientSession, AutoCloseable {
             // Each connection through ssh is a login of its own.
             current = new ParallelRequests(
                     engine(),
-                    endpoint().place() instanceof DaemonAddress.Place.Program ? 1 : surroundings.connections());
+                    endpoint().place() instanceof DaemonAddress.Transport.Program ? 1 : surroundings.connections());
             requests = current;
         }
         return current;

@@ -70,7 +70,7 @@ public final class DoctorCommand implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Map<String, List<Finding>> checks = new LinkedHashMap<>();
         // Another host's daemon cannot report on this host.
-        boolean isHere = session.endpoint().place() instanceof DaemonAddress.Place.Unix;
+        boolean isHere = session.endpoint().place() instanceof DaemonAddress.Transport.Unix;
         if (arguments.isOn("fix")) {
             fix(session, isHere, arguments.isOn("json") ? session.err()::println : session.out()::println);
         }

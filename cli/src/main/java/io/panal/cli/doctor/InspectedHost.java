@@ -15,7 +15,7 @@ import java.util.List;
 /// @param root its file system
 /// @param programs runs programs
 /// @param reach tests whether another host answers on a port
-record InspectedHost(Path root, Programs programs, Reach reach) {
+record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
     private static final int TIMEOUT_MILLIS = 2000;
 
     /// A program's exit code and output.
@@ -34,12 +34,12 @@ record InspectedHost(Path root, Programs programs, Reach reach) {
     }
 
     @FunctionalInterface
-    interface Programs {
+    interface ProgramRunner {
         Outcome run(List<String> words);
     }
 
     @FunctionalInterface
-    interface Reach {
+    interface PortProbe {
         boolean reaches(String address, int port);
     }
 

@@ -49,7 +49,7 @@ final class CopyCommand implements Subcommand.Action {
     /// One end of a copy.
     ///
     /// @param machine empty for the host
-    private record End(Optional<MachineName> machine, String path) {}
+    private record Location(Optional<MachineName> machine, String path) {}
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
@@ -84,7 +84,7 @@ final class CopyCommand implements Subcommand.Action {
     }
 
     /// scp's messages for missing files and missing `-r`.
-    private static void check(Arguments arguments, Machines machines, End source) throws CommandFailure, IOException {
+    private static void check(Arguments arguments, Machines machines, Location source) throws CommandFailure, IOException {
         if (!is("-e", machines, source)) {
             throw CommandFailure.because("scp: %s: No such file or directory".formatted(source.path()));
         }
@@ -94,7 +94,7 @@ final class CopyCommand implements Subcommand.Action {
         }
     }
 
-    private static boolean is(String test, Machines machines, End end) throws IOException {
+    private static boolean is(String test, Machines machines, Location end) throws IOException {
         if (end.machine().isPresent()) {
             var words = List.of("test", test, end.path());
             return machines.execute(end.machine().orElseThrow(), words).status() == 0;
@@ -103,18 +103,18 @@ final class CopyCommand implements Subcommand.Action {
         return test.equals("-d") ? Files.isDirectory(path) : Files.exists(path);
     }
 
-    private static List<String> command(Machines machines, End end, List<String> words) throws IOException {
+    private static List<String> command(Machines machines, Location end, List<String> words) throws IOException {
         return end.machine().isPresent() ? machines.command(end.machine().get(), false, List.of(), words) : words;
     }
 
     /// `[[user@]machine:]path`; the user is ignored, because the machine has its own.
-    private static End end(String text, Machines machines) throws IOException {
+    private static Location end(String text, Machines machines) throws IOException {
         var colon = text.indexOf(':');
         if (colon < 0 || text.substring(0, colon).contains("/")) {
-            return new End(Optional.empty(), text);
+            return new Location(Optional.empty(), text);
         }
         var name = text.substring(text.lastIndexOf('@', colon) + 1, colon);
         var path = text.substring(colon + 1);
-        return new End(Optional.of(Storages.existing(name, machines)), path.isEmpty() ? "." : path);
+        return new Location(Optional.of(Storages.existing(name, machines)), path.isEmpty() ? "." : path);
     }
 }

@@ -85,7 +85,7 @@ final class CreateCommand implements Subcommand.Action {
             throw CommandFailure.because("Error creating machine: " + wrong.getMessage());
         }
         var machines = Storages.open(arguments, session);
-        var progress = Together.printing(session.out(), plans.size());
+        var progress = ParallelActions.printing(session.out(), plans.size());
         machines.create(plans, (name, step) -> {
             progress.report(name, step);
             if (step.equals(Machines.UP)) {

@@ -50,11 +50,11 @@ final class EnvCommand implements Subcommand.Action {
         if (machines.state(name) != MachineState.RUNNING) {
             throw CommandFailure.because("Error checking TLS connection: Host is not running");
         }
-        session.out().print(set(shell, machines, name, new Proxy(arguments, session)));
+        session.out().print(set(shell, machines, name, new NoProxyVariable(arguments, session)));
         return 0;
     }
 
-    private static String set(Shell shell, Machines machines, MachineName name, Proxy proxy) throws IOException {
+    private static String set(Shell shell, Machines machines, MachineName name, NoProxyVariable proxy) throws IOException {
         var machine = machines.existing(name);
         var text = shell.set("DOCKER_TLS_VERIFY", "1")
                 + shell.set("DOCKER_HOST", machine.url())
@@ -71,7 +71,7 @@ final class EnvCommand implements Subcommand.Action {
                 + shell.unset("DOCKER_HOST")
                 + shell.unset("DOCKER_CERT_PATH")
                 + shell.unset("DOCKER_MACHINE_NAME");
-        var proxy = new Proxy(arguments, session);
+        var proxy = new NoProxyVariable(arguments, session);
         if (proxy.isRequested()) {
             text += shell.unset(proxy.variable());
         }
@@ -92,7 +92,7 @@ final class EnvCommand implements Subcommand.Action {
     }
 
     /// The list of hosts without a proxy. An existing lower-case variable keeps its name.
-    private record Proxy(Arguments arguments, Session session) {
+    private record NoProxyVariable(Arguments arguments, Session session) {
         boolean isRequested() {
             return arguments.isOn("no-proxy");
         }

@@ -8,13 +8,13 @@ import io.panal.cli.table.Columns;
 import io.panal.cli.template.FormatTemplates;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.template.Row;
-import io.panal.kernel.system.Workers;
+import io.panal.kernel.system.CommandThreads;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineListing;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
 import io.panal.machines.model.ReportedEngine;
-import io.panal.machines.store.Records;
+import io.panal.machines.store.MachineConfigJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ final class ListCommand implements Subcommand.Action {
         var listings = new ArrayList<MachineListing>();
         // Do not close this: an engine that does not answer must not delay the list. Its thread ends with the
         // program.
-        var threads = Workers.perTask();
+        var threads = CommandThreads.perTask();
         for (var name : machines.names()) {
             asked.put(name, threads.submit(() -> machines.listing(name, timeout)));
         }
@@ -158,7 +158,7 @@ final class ListCommand implements Subcommand.Action {
         row.put(
                 "EngineOptions",
                 listing.machine()
-                        .map(machine -> Records.engine(machine.plan().engine()))
+                        .map(machine -> MachineConfigJson.engine(machine.plan().engine()))
                         .orElse(Map.of()));
         row.put("Error", listing.error().replace("\n", " "));
         row.put(

@@ -62,7 +62,7 @@ public final class MachineCommand {
             case "env" -> EnvCommand.command();
             case "help" -> help();
             case "inspect" -> InspectCommand.command();
-            case "ip" -> FactCommand.address();
+            case "ip" -> PropertyCommand.address();
             case "kill" -> PowerCommand.kill();
             case "ls" -> ListCommand.command();
             case "regenerate-certs" -> RegenerateCommand.command();
@@ -71,10 +71,10 @@ public final class MachineCommand {
             case "scp" -> CopyCommand.command();
             case "ssh" -> ShellCommand.command();
             case "start" -> PowerCommand.start();
-            case "status" -> FactCommand.status();
+            case "status" -> PropertyCommand.status();
             case "stop" -> PowerCommand.stop();
-            case "url" -> FactCommand.url();
-            case "version" -> FactCommand.version();
+            case "url" -> PropertyCommand.url();
+            case "version" -> PropertyCommand.version();
             default -> null;
         };
         return Optional.ofNullable(found);

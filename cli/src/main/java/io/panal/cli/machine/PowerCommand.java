@@ -12,14 +12,14 @@ import java.io.IOException;
 
 /// `start`, `stop`, `restart` and `kill`, for several machines at once.
 final class PowerCommand implements Subcommand.Action {
-    private final Change change;
+    private final PowerAction change;
 
-    private PowerCommand(Change change) {
+    private PowerCommand(PowerAction change) {
         this.change = change;
     }
 
     @FunctionalInterface
-    private interface Change {
+    private interface PowerAction {
         void apply(Machines machines, MachineName name, StepProgress progress) throws IOException;
     }
 
@@ -44,7 +44,7 @@ final class PowerCommand implements Subcommand.Action {
                 network and its processes, but keeps every write.""", Machines::kill);
     }
 
-    private static Subcommand command(String name, String summary, Change change) {
+    private static Subcommand command(String name, String summary, PowerAction change) {
         return new Subcommand.Leaf(
                 Storages.usage(name, "[OPTIONS] [NAME...]", summary, "", Arity.ANY), new PowerCommand(change));
     }
@@ -53,8 +53,8 @@ final class PowerCommand implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         var machines = Storages.open(arguments, session);
         var names = Storages.named(arguments, machines);
-        var progress = Together.printing(session.out(), names.size());
-        Together.apply(names, name -> change.apply(machines, name, progress));
+        var progress = ParallelActions.printing(session.out(), names.size());
+        ParallelActions.apply(names, name -> change.apply(machines, name, progress));
         return 0;
     }
 }

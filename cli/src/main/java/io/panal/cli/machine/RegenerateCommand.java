@@ -38,7 +38,7 @@ final class RegenerateCommand implements Subcommand.Action {
         }
         session.out().println("Regenerating TLS certificates");
         session.out().flush();
-        Together.apply(names, machines::renewCertificate);
+        ParallelActions.apply(names, machines::renewCertificate);
         return 0;
     }
 }

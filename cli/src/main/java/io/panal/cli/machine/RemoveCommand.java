@@ -86,8 +86,8 @@ final class RemoveCommand implements Subcommand.Action {
         }
     }
 
-    private static void remove(List<MachineName> names, Session session, Together.Deed deed) throws CommandFailure {
-        Together.apply(names, name -> {
+    private static void remove(List<MachineName> names, Session session, ParallelActions.MachineAction deed) throws CommandFailure {
+        ParallelActions.apply(names, name -> {
             deed.to(name);
             session.out().println("Successfully removed " + name);
             session.out().flush();

@@ -43,7 +43,7 @@ final class RouteList implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        SwarmRoutes.Survey survey =
+        SwarmRoutes.StatusReport survey =
                 SwarmRoutes.survey(session.engine(), session.engine().list(Operation.ROUTE_LIST));
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject route : survey.routes()) {

@@ -32,7 +32,7 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
 
     static ServiceSource of(EngineClient engine, DaemonAddress address) throws IOException {
         return new ServiceSource(
-                OriginalSpecs.list(engine), Optional.of(engine), address.place() instanceof DaemonAddress.Place.Unix);
+                OriginalSpecs.list(engine), Optional.of(engine), address.place() instanceof DaemonAddress.Transport.Unix);
     }
 
     /// Makes no plan of the stacks, because that needs their secrets and a swarm.

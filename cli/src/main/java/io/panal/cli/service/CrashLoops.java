@@ -79,7 +79,7 @@ final class CrashLoops {
     private boolean isStable(JsonObject task) {
         String state = task.text("Status.State");
         return (state.equals("running")
-                        && since(task).plus(Task.Pace.STABLE_RUN).isBefore(now))
+                        && since(task).plus(Task.Timing.STABLE_RUN).isBefore(now))
                 || (state.equals("complete") && task.text("DesiredState").equals("complete"));
     }
 

@@ -34,7 +34,7 @@ final class MountOption {
 
     private JsonObject mount(String value) throws CommandFailure {
         JsonObject mount = JsonObject.empty().put("Type", "volume");
-        for (String field : Fields.of(value)) {
+        for (String field : CsvFields.of(value)) {
             String key = KeyValues.key(field).strip().toLowerCase(Locale.ROOT);
             boolean bare = field.indexOf('=') < 0;
             if (bare && !isSwitch(key)) {

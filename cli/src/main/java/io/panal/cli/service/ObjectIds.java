@@ -44,7 +44,7 @@ final class ObjectIds {
     private static JsonObject network(Arguments arguments, String flag, String value) throws CommandFailure {
         JsonObject attachment = JsonObject.empty();
         List<String> aliases = new ArrayList<>();
-        for (String field : Fields.of(value)) {
+        for (String field : CsvFields.of(value)) {
             String key = KeyValues.key(field).strip().toLowerCase(Locale.ROOT);
             String text = KeyValues.value(field).strip();
             if (field.indexOf('=') < 0) {
@@ -124,7 +124,7 @@ final class ObjectIds {
                 .put("Mode", 292L);
         if (value.indexOf('=') >= 0 || value.indexOf(',') >= 0) {
             source = "";
-            for (String field : Fields.of(value)) {
+            for (String field : CsvFields.of(value)) {
                 String key = KeyValues.key(field).strip().toLowerCase(Locale.ROOT);
                 String text = KeyValues.value(field);
                 if (field.indexOf('=') < 0) {

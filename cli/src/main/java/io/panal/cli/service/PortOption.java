@@ -43,7 +43,7 @@ final class PortOption {
         String protocol = "tcp";
         String mode = "ingress";
         String name = "";
-        for (String field : Fields.of(value)) {
+        for (String field : CsvFields.of(value)) {
             int equals = field.indexOf('=');
             if (equals < 0) {
                 throw arguments.invalid(flag, value, "invalid field: " + field);

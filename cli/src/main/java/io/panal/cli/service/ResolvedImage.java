@@ -2,7 +2,7 @@ package io.panal.cli.service;
 
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.Session;
-import io.panal.client.deploy.Registry;
+import io.panal.client.deploy.RegistryImage;
 import io.panal.client.engine.RegistryLogin;
 import io.panal.client.session.CommandFailure;
 import java.io.IOException;
@@ -14,16 +14,16 @@ import java.util.Optional;
 /// @param headers the headers to send with the service
 record ResolvedImage(String headers, List<String> warnings) {
     /// Pins a spec's image, unless the user disabled that; an image that cannot be found stays unchanged.
-    static ResolvedImage of(Session session, Spec spec, Arguments arguments) throws CommandFailure, IOException {
-        String image = Registry.asked(spec.container().text("Image"));
+    static ResolvedImage of(Session session, SpecEditor spec, Arguments arguments) throws CommandFailure, IOException {
+        String image = RegistryImage.asked(spec.container().text("Image"));
         spec.container().put("Image", image);
         String headers =
                 arguments.isOn("with-registry-auth") ? RegistryLogin.header(session.configuration(), image) : "";
         if (arguments.isOn("no-resolve-image")) {
             return new ResolvedImage(headers, List.of());
         }
-        Optional<Registry> found = Registry.ask(session.engine(), image, headers);
+        Optional<RegistryImage> found = RegistryImage.ask(session.engine(), image, headers);
         found.ifPresent(registry -> registry.pin(spec.task(), image));
-        return new ResolvedImage(headers, found.isPresent() ? List.of() : List.of(Registry.unknown(image)));
+        return new ResolvedImage(headers, found.isPresent() ? List.of() : List.of(RegistryImage.unknown(image)));
     }
 }

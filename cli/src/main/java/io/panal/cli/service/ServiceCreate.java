@@ -32,7 +32,7 @@ final class ServiceCreate implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        Spec spec = spec(arguments, session);
+        SpecEditor spec = spec(arguments, session);
         ResolvedImage response = ResolvedImage.of(session, spec, arguments);
         JsonObject created = session.engine()
                 .post(RequestPath.of(Operation.SERVICE_CREATE), spec.tree().map(), response.headers());
@@ -49,8 +49,8 @@ final class ServiceCreate implements Subcommand.Action {
         return 0;
     }
 
-    private static Spec spec(Arguments given, Session session) throws CommandFailure, IOException {
-        var spec = new Spec(JsonObject.empty());
+    private static SpecEditor spec(Arguments given, Session session) throws CommandFailure, IOException {
+        var spec = new SpecEditor(JsonObject.empty());
         spec.tree().put("Name", given.text("name")).put("Labels", KeyValues.map(given.all("label")));
         spec.task().put("ForceUpdate", 0L);
         JsonObject mode = mode(given);
@@ -61,47 +61,47 @@ final class ServiceCreate implements Subcommand.Action {
         spec.tree().put("Mode", mode);
         spec.tree().make("EndpointSpec").put("Mode", "vip");
         spec.set(given);
-        Spec.putAll(spec.tree().make("EndpointSpec"), "Ports", new PortOption(given, "publish").all());
+        SpecEditor.putAll(spec.tree().make("EndpointSpec"), "Ports", new PortOption(given, "publish").all());
         EngineClient engine = session.engine();
-        Spec.putAll(spec.task(), "Networks", ObjectIds.networks(given, "network", engine));
-        Spec.putAll(spec.container(), "Secrets", ObjectIds.files(ObjectIds.Kind.SECRET, given, "secret", engine));
-        Spec.putAll(spec.container(), "Configs", ObjectIds.files(ObjectIds.Kind.CONFIG, given, "config", engine));
+        SpecEditor.putAll(spec.task(), "Networks", ObjectIds.networks(given, "network", engine));
+        SpecEditor.putAll(spec.container(), "Secrets", ObjectIds.files(ObjectIds.Kind.SECRET, given, "secret", engine));
+        SpecEditor.putAll(spec.container(), "Configs", ObjectIds.files(ObjectIds.Kind.CONFIG, given, "config", engine));
         return spec;
     }
 
-    private static void container(Arguments given, Session session, Spec spec) throws CommandFailure {
+    private static void container(Arguments given, Session session, SpecEditor spec) throws CommandFailure {
         JsonObject container = spec.container();
         List<String> operands = given.operands();
         container.put("Image", operands.getFirst());
-        Spec.put(container, "Labels", KeyValues.map(given.all("container-label")));
-        Spec.put(container, "Args", List.copyOf(operands.subList(1, operands.size())));
-        Spec.put(
+        SpecEditor.put(container, "Labels", KeyValues.map(given.all("container-label")));
+        SpecEditor.put(container, "Args", List.copyOf(operands.subList(1, operands.size())));
+        SpecEditor.put(
                 container,
                 "Env",
                 KeyValues.environment(given.all("env-file"), ListOptions.variables(given, "env"), session::variable));
-        Spec.put(container, "Groups", given.all("group"));
+        SpecEditor.put(container, "Groups", given.all("group"));
         container.put("Init", false);
-        Spec.putAll(container, "Mounts", new MountOption(given, "mount").all());
-        Spec.put(container, "Hosts", ListOptions.hosts(given, "host"));
+        SpecEditor.putAll(container, "Mounts", new MountOption(given, "mount").all());
+        SpecEditor.put(container, "Hosts", ListOptions.hosts(given, "host"));
         JsonObject names = container.make("DNSConfig");
-        Spec.put(names, "Nameservers", given.all("dns"));
-        Spec.put(names, "Search", given.all("dns-search"));
-        Spec.put(names, "Options", given.all("dns-option"));
-        Spec.put(container, "Sysctls", KeyValues.map(given.all("sysctl")));
+        SpecEditor.put(names, "Nameservers", given.all("dns"));
+        SpecEditor.put(names, "Search", given.all("dns-search"));
+        SpecEditor.put(names, "Options", given.all("dns-option"));
+        SpecEditor.put(container, "Sysctls", KeyValues.map(given.all("sysctl")));
         Set<String> added = ListOptions.capabilities(given.all("cap-add"));
         Set<String> dropped = ListOptions.capabilities(given.all("cap-drop"));
         dropped.removeAll(added);
-        Spec.put(container, "CapabilityAdd", List.copyOf(added));
-        Spec.put(container, "CapabilityDrop", List.copyOf(dropped));
-        Spec.putAll(container, "Ulimits", ListOptions.limits(given, "ulimit"));
+        SpecEditor.put(container, "CapabilityAdd", List.copyOf(added));
+        SpecEditor.put(container, "CapabilityDrop", List.copyOf(dropped));
+        SpecEditor.putAll(container, "Ulimits", ListOptions.limits(given, "ulimit"));
     }
 
-    private static void placement(Arguments given, Spec spec) throws CommandFailure {
+    private static void placement(Arguments given, SpecEditor spec) throws CommandFailure {
         JsonObject placement = spec.placement();
-        Spec.put(placement, "Constraints", given.all("constraint"));
-        Spec.putAll(placement, "Preferences", ListOptions.preferences(given, "placement-pref"));
+        SpecEditor.put(placement, "Constraints", given.all("constraint"));
+        SpecEditor.putAll(placement, "Preferences", ListOptions.preferences(given, "placement-pref"));
         List<JsonObject> resources = ListOptions.genericResources(given.all("generic-resource"));
-        Spec.putAll(spec.task().make("Resources.Reservations"), "GenericResources", resources);
+        SpecEditor.putAll(spec.task().make("Resources.Reservations"), "GenericResources", resources);
     }
 
     private static JsonObject mode(Arguments given) throws CommandFailure {

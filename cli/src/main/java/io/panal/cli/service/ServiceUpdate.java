@@ -41,10 +41,10 @@ final class ServiceUpdate implements Subcommand.Action {
         if (rollback) {
             query.with("rollback", "previous");
         }
-        var spec = new Spec(service.make("Spec"));
+        var spec = new SpecEditor(service.make("Spec"));
         List<String> warnings = new ArrayList<>();
         if (!rollback) {
-            new Changes(arguments, session, spec).apply();
+            new SpecUpdater(arguments, session, spec).apply();
         }
         String headers = "";
         if (arguments.has("image") && !rollback) {

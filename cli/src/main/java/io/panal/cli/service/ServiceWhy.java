@@ -10,7 +10,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.health.ProblemList;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.ProgressState;
-import io.panal.client.progress.Reasons;
+import io.panal.client.progress.MissingTaskReasons;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
 import io.panal.core.access.Operation;
@@ -67,7 +67,7 @@ final class ServiceWhy implements Subcommand.Action {
                             "%d ended with status 0, so the restart policy starts no other; `docker service update --force %s` does."
                                     .formatted(finished, name));
         }
-        new Reasons(engine, session.now()).of(service, standing).forEach(session.out()::println);
+        new MissingTaskReasons(engine, session.now()).of(service, standing).forEach(session.out()::println);
         volumes(engine, name).forEach(session.out()::println);
         new CrashLoops(engine, session.now()).of(service, tasks).forEach(session.out()::println);
         ProblemList.concerning(Set.of(service.text("ID")), engine, true).forEach(session.out()::println);

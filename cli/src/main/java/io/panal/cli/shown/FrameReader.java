@@ -22,7 +22,7 @@ public final class FrameReader {
 
     /// Changes a line before it is printed; each frame is one line.
     @FunctionalInterface
-    public interface Change {
+    public interface LineFormatter {
         String of(String line) throws CommandFailure, IOException;
     }
 
@@ -63,7 +63,7 @@ public final class FrameReader {
     }
 
     /// Prints each frame to its stream, until the end.
-    public static void copy(InputStream in, Session session, Change change) throws CommandFailure, IOException {
+    public static void copy(InputStream in, Session session, LineFormatter change) throws CommandFailure, IOException {
         for (var frame = next(in); frame.isPresent(); frame = next(in)) {
             Frame read = frame.get();
             new Frame(read.isError(), change.of(read.line())).print(session);

@@ -17,9 +17,9 @@ final class DiskFiles implements FileSource {
 
     private final InputStream in;
     /// The contents of pipes by their paths, because a project is read several times.
-    private final Map<String, Found> pipes = new HashMap<>();
+    private final Map<String, Result> pipes = new HashMap<>();
 
-    private @Nullable Found input;
+    private @Nullable Result input;
 
     /// @param in the standard input, which can be read once
     DiskFiles(InputStream in) {
@@ -27,12 +27,12 @@ final class DiskFiles implements FileSource {
     }
 
     @Override
-    public Found read(String path, int atMostBytes) {
+    public Result read(String path, int atMostBytes) {
         if (!path.equals(INPUT)) {
-            Found found = pipes.get(path);
+            Result found = pipes.get(path);
             return found == null ? file(path, atMostBytes) : found;
         }
-        Found known = input;
+        Result known = input;
         if (known == null) {
             known = input(atMostBytes);
             input = known;
@@ -40,39 +40,39 @@ final class DiskFiles implements FileSource {
         return known;
     }
 
-    private Found input(int atMostBytes) {
+    private Result input(int atMostBytes) {
         try {
             byte[] bytes = in.readNBytes(atMostBytes + 1);
-            return bytes.length > atMostBytes ? new Found.TooLong(bytes.length) : new Found.Content(bytes);
+            return bytes.length > atMostBytes ? new Result.TooLong(bytes.length) : new Result.Content(bytes);
         } catch (IOException failed) {
-            return new Found.Unreadable(String.valueOf(failed.getMessage()));
+            return new Result.Unreadable(String.valueOf(failed.getMessage()));
         }
     }
 
-    private Found file(String name, int atMostBytes) {
+    private Result file(String name, int atMostBytes) {
         try {
             Path path = Path.of(name);
             if (java.nio.file.Files.isDirectory(path)) {
-                return new Found.Unreadable("is a directory");
+                return new Result.Unreadable("is a directory");
             }
             // Pipes and files in /proc have no size, so limit the reading too.
             long size = java.nio.file.Files.size(path);
             if (size > atMostBytes) {
-                return new Found.TooLong(size);
+                return new Result.TooLong(size);
             }
             try (InputStream file = java.nio.file.Files.newInputStream(path)) {
                 byte[] bytes = file.readNBytes(atMostBytes + 1);
                 if (bytes.length <= atMostBytes && !java.nio.file.Files.isRegularFile(path)) {
-                    pipes.put(name, new Found.Content(bytes));
+                    pipes.put(name, new Result.Content(bytes));
                 }
-                return bytes.length > atMostBytes ? new Found.TooLong(bytes.length) : new Found.Content(bytes);
+                return bytes.length > atMostBytes ? new Result.TooLong(bytes.length) : new Result.Content(bytes);
             }
         } catch (NoSuchFileException | InvalidPathException _) {
-            return new Found.Missing();
+            return new Result.Missing();
         } catch (AccessDeniedException _) {
-            return new Found.Unreadable("permission denied");
+            return new Result.Unreadable("permission denied");
         } catch (IOException failed) {
-            return new Found.Unreadable(String.valueOf(failed.getMessage()));
+            return new Result.Unreadable(String.valueOf(failed.getMessage()));
         }
     }
 }

@@ -9,10 +9,10 @@ import io.panal.client.migration.MoveRequest;
 import io.panal.client.migration.MoveToDocker;
 import io.panal.client.migration.MoveToPanal;
 import io.panal.client.migration.ProjectImport;
-import io.panal.client.migration.ProjectMove;
-import io.panal.client.migration.ProjectReturn;
+import io.panal.client.migration.ProjectMoveToPanal;
+import io.panal.client.migration.ProjectMoveToDocker;
 import io.panal.client.migration.SwarmImport;
-import io.panal.client.migration.Swarms;
+import io.panal.client.migration.MigrationSwarms;
 import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -31,8 +31,8 @@ public final class MigrationCommands {
 
     private MigrationCommands() {}
 
-    private interface Work {
-        void on(Swarms swarms) throws CommandFailure, IOException;
+    private interface MigrationAction {
+        void on(MigrationSwarms swarms) throws CommandFailure, IOException;
     }
 
     public static Subcommand importing() {
@@ -47,7 +47,7 @@ public final class MigrationCommands {
                         run(arguments, session, swarms -> importAll(swarms, arguments.isOn("dry-run"))));
     }
 
-    private static void importAll(Swarms swarms, boolean isDry) throws CommandFailure, IOException {
+    private static void importAll(MigrationSwarms swarms, boolean isDry) throws CommandFailure, IOException {
         if (swarms.hasDockerSwarm()) {
             swarms.requirePanalSwarm();
             SwarmImport.run(swarms, isDry);
@@ -83,7 +83,7 @@ public final class MigrationCommands {
                 arguments.isOn("force"),
                 StackDeploy.timeout(arguments));
         return run(arguments, session, swarms -> {
-            if (ProjectMove.namesProjects(swarms, request)) {
+            if (ProjectMoveToPanal.namesProjects(swarms, request)) {
                 moveProjects(arguments, swarms, request);
                 return;
             }
@@ -98,26 +98,26 @@ public final class MigrationCommands {
         });
     }
 
-    private static void moveProjects(Arguments arguments, Swarms swarms, MoveRequest request)
+    private static void moveProjects(Arguments arguments, MigrationSwarms swarms, MoveRequest request)
             throws CommandFailure, IOException {
         if (arguments.isOn("stop-only") || arguments.has("without")) {
             throw CommandFailure.because(
                     "--stop-only and --without are for stacks: use `docker compose stop`; a stopped container does not start in Panal");
         }
         if (arguments.isOn("back")) {
-            new ProjectReturn(swarms, request).run();
+            new ProjectMoveToDocker(swarms, request).run();
         } else {
-            new ProjectMove(swarms, request).run();
+            new ProjectMoveToPanal(swarms, request).run();
         }
     }
 
-    private static int run(Arguments arguments, Session session, Work work) throws CommandFailure, IOException {
+    private static int run(Arguments arguments, Session session, MigrationAction work) throws CommandFailure, IOException {
         if (!Files.isWritable(LOCK.resolveSibling("."))) {
             throw CommandFailure.because(
                     "run this as root, on a manager of both swarms or on the compose project's server");
         }
         DaemonAddress docker = DaemonAddress.parse(arguments.text("from", DOCKER), Optional.empty());
-        try (Swarms swarms = Swarms.open(session, docker, session.configuration());
+        try (MigrationSwarms swarms = MigrationSwarms.open(session, docker, session.configuration());
                 var lock = FileChannel.open(LOCK, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
                 throw CommandFailure.because("another import or move runs on this server: wait for its end");

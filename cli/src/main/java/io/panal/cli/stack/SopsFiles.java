@@ -23,7 +23,7 @@ final class SopsFiles implements FileSource {
     private final Session session;
 
     /// By ciphertext. A key may ask for a passphrase or a touch, so each file is decrypted once.
-    private final Map<String, Found> decrypted = new HashMap<>();
+    private final Map<String, Result> decrypted = new HashMap<>();
 
     SopsFiles(FileSource files, Session session) {
         this.files = files;
@@ -31,18 +31,18 @@ final class SopsFiles implements FileSource {
     }
 
     @Override
-    public Found read(String path, int atMostBytes) {
+    public Result read(String path, int atMostBytes) {
         return files.read(path, atMostBytes);
     }
 
     @Override
-    public Found decrypt(byte[] content, SopsFormat format) {
+    public Result decrypt(byte[] content, SopsFormat format) {
         session.hideValues();
         return decrypted.computeIfAbsent(
                 new String(content, StandardCharsets.ISO_8859_1),
                 _ -> program()
                         .map(sops -> run(sops, content, format))
-                        .orElse(new Found.Unreadable("the program `sops` is not on your PATH: install it")));
+                        .orElse(new Result.Unreadable("the program `sops` is not on your PATH: install it")));
     }
 
     @Override
@@ -57,7 +57,7 @@ final class SopsFiles implements FileSource {
                 .findFirst();
     }
 
-    private Found run(Path sops, byte[] content, SopsFormat format) {
+    private Result run(Path sops, byte[] content, SopsFormat format) {
         String type = format.word();
         var command = new ProcessBuilder(
                 sops.toString(), "--decrypt", "--input-type", type, "--output-type", type, "/dev/stdin");
@@ -74,16 +74,16 @@ final class SopsFiles implements FileSource {
                 }
             });
             if (process.waitFor() != 0) {
-                return new Found.Unreadable(
+                return new Result.Unreadable(
                         "sops ended with status %d: %s".formatted(process.exitValue(), reason(errors.get())));
             }
             sent.get();
-            return new Found.Content(plain.get());
+            return new Result.Content(plain.get());
         } catch (IOException | ExecutionException failed) {
-            return new Found.Unreadable("could not run %s: %s".formatted(sops, failed.getMessage()));
+            return new Result.Unreadable("could not run %s: %s".formatted(sops, failed.getMessage()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            return new Found.Unreadable("interrupted");
+            return new Result.Unreadable("interrupted");
         }
     }
 

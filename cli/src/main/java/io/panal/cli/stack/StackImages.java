@@ -1,7 +1,7 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.command.Session;
-import io.panal.client.deploy.Registry;
+import io.panal.client.deploy.RegistryImage;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RegistryLogin;
@@ -30,8 +30,8 @@ final class StackImages {
     private StackImages() {}
 
     /// For a preview, which builds nothing and says so.
-    static Map<String, Optional<Registry>> unbuilt(List<ImageBuild> builds, Session session) {
-        Map<String, Optional<Registry>> images = new TreeMap<>();
+    static Map<String, Optional<RegistryImage>> unbuilt(List<ImageBuild> builds, Session session) {
+        Map<String, Optional<RegistryImage>> images = new TreeMap<>();
         for (ImageBuild build : builds) {
             session.err()
                     .println("%s: a deployment builds %s, and replaces its tasks if the image changes"
@@ -42,9 +42,9 @@ final class StackImages {
     }
 
     /// @return digest and platform by the image's name
-    static Map<String, Optional<Registry>> built(List<ImageBuild> builds, Session session, boolean quiet)
+    static Map<String, Optional<RegistryImage>> built(List<ImageBuild> builds, Session session, boolean quiet)
             throws CommandFailure {
-        Map<String, Optional<Registry>> images = new TreeMap<>();
+        Map<String, Optional<RegistryImage>> images = new TreeMap<>();
         for (ImageBuild build : builds) {
             session.out().println("Building image " + build.image());
             session.out().flush();
@@ -111,7 +111,7 @@ final class StackImages {
     }
 
     /// Does not ask `/distribution`: a registry may have a stranger's image under the same name.
-    private static Registry inspected(EngineClient engine, String name) throws IOException {
+    private static RegistryImage inspected(EngineClient engine, String name) throws IOException {
         JsonObject image =
                 engine.get(RequestPath.of(Operation.IMAGE_INSPECT, name).with("manifests", true));
         String digest = image.text("Descriptor.digest");
@@ -121,6 +121,6 @@ final class StackImages {
         JsonObject platform = JsonObject.empty()
                 .put("architecture", image.text("Architecture"))
                 .put("os", image.text("Os"));
-        return new Registry(digest, List.of(platform));
+        return new RegistryImage(digest, List.of(platform));
     }
 }

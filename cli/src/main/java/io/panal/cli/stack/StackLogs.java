@@ -12,7 +12,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.StackPaths;
 import io.panal.core.access.Operation;
-import io.panal.kernel.system.Workers;
+import io.panal.kernel.system.CommandThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -122,7 +122,7 @@ final class StackLogs implements Subcommand.Action {
 
     /// Prints lines as they arrive, until the last stream ends.
     private static void follow(List<InputStream> streams, Printer printer) throws CommandFailure, IOException {
-        try (var threads = Workers.perTask()) {
+        try (var threads = CommandThreads.perTask()) {
             var copies = new ExecutorCompletionService<Boolean>(threads);
             for (InputStream stream : streams) {
                 copies.submit(() -> copy(stream, printer));

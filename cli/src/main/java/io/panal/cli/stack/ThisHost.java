@@ -37,24 +37,24 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
 
     @Override
     public Files files(String path, int atMostBytes) {
-        var reading = new Reading(atMostBytes);
+        var reading = new TreeReader(atMostBytes);
         try {
             reading.add(Path.of(path).toRealPath(), "");
             return new Files.Whole(new PackedFiles(reading.entries));
         } catch (AccessDeniedException denied) {
-            return new Files.Unfit("you may not read " + denied.getFile());
+            return new Files.NotCopyable("you may not read " + denied.getFile());
         } catch (IOException | InvalidPathException failed) {
-            return new Files.Unfit(String.valueOf(failed.getMessage()));
+            return new Files.NotCopyable(String.valueOf(failed.getMessage()));
         }
     }
 
     /// Reads a tree in the order of its names, and stops as soon as it is too large.
-    private static final class Reading {
+    private static final class TreeReader {
         private final List<Entry> entries = new ArrayList<>();
         private final int atMostBytes;
         private int bytes;
 
-        Reading(int atMostBytes) {
+        TreeReader(int atMostBytes) {
             this.atMostBytes = atMostBytes;
         }
 
@@ -113,7 +113,7 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
     @Override
     public Sharing sharing(String path) {
         if (engine.isEmpty()) {
-            return new Sharing.NotAsked();
+            return new Sharing.NotChecked();
         }
         try {
             return isShared(engine.get(), path)
@@ -146,6 +146,6 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
                 .findFirst()
                 .orElseThrow(() -> new IOException("it is not a node of the swarm"));
         nodes.remove(node);
-        return new Sharing.With(node, nodes);
+        return new Sharing.WithNode(node, nodes);
     }
 }

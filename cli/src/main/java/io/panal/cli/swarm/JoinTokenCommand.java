@@ -34,10 +34,10 @@ final class JoinTokenCommand implements Subcommand.Action {
         JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
         if (arguments.isOn("rotate")) {
             boolean manager = role.equals("manager");
-            Settings.send(
+            SwarmOptions.send(
                     session.engine(),
                     swarm,
-                    manager ? Settings.Rotation.MANAGER_TOKEN : Settings.Rotation.WORKER_TOKEN);
+                    manager ? SwarmOptions.Rotation.MANAGER_TOKEN : SwarmOptions.Rotation.WORKER_TOKEN);
             if (!quiet) {
                 session.out().print("Successfully rotated " + role + " join token.\n\n");
             }

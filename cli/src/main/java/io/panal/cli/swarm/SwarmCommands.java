@@ -31,7 +31,7 @@ public final class SwarmCommands {
         return Optional.ofNullable(
                 switch (name) {
                     case "backup" -> SwarmBackup.command();
-                    case "ca" -> SwarmAuthority.command();
+                    case "ca" -> SwarmCa.command();
                     case "init" -> SwarmInit.command();
                     case "invite" -> SwarmInvite.command();
                     case "join" -> SwarmJoin.command();

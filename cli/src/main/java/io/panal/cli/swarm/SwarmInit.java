@@ -36,7 +36,7 @@ final class SwarmInit implements Subcommand.Action {
             --external-ca external-ca   Specifications of one or more certificate signing endpoints
             --force-new-cluster   Force create a new cluster from current state
             --listen-addr node-addr   Listen address (format: "<ip|interface>[:port]") (default 0.0.0.0:2377)
-            """ + Settings.RAFT_OPTIONS,
+            """ + SwarmOptions.RAFT_OPTIONS,
             CommandUsage.Arity.NONE);
     private static final String SPEC = """
             {"Labels":null,"Orchestration":{},"Raft":{"ElectionTick":0,"HeartbeatTick":0},"Dispatcher":{},"CAConfig":{},
@@ -52,17 +52,17 @@ final class SwarmInit implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         JsonObject spec = JsonObject.of(Json.read(SPEC.getBytes(StandardCharsets.UTF_8)));
         JsonObject request = JsonObject.empty()
-                .put("ListenAddr", Settings.listenAddress(arguments))
+                .put("ListenAddr", SwarmOptions.listenAddress(arguments))
                 .put("AdvertiseAddr", arguments.text("advertise-addr"))
                 .put("DataPathAddr", arguments.text("data-path-addr"))
                 .put("DataPathPort", Long.parseLong(arguments.text("data-path-port", "0")))
                 .put("ForceNewCluster", arguments.isOn("force-new-cluster"))
                 .put("Spec", spec)
                 .put("AutoLockManagers", arguments.isOn("autolock"))
-                .put("Availability", Settings.availability(arguments))
+                .put("Availability", SwarmOptions.availability(arguments))
                 .put("DefaultAddrPool", pools(arguments))
                 .put("SubnetSize", Long.parseLong(arguments.text("default-addr-pool-mask-length", "24")));
-        Settings.apply(arguments, spec);
+        SwarmOptions.apply(arguments, spec);
         String node = initialize(session, request);
         session.out().print("Swarm initialized: current node (" + node + ") is now a manager.\n\n");
         JoinTokenCommand.printCommand(session, node, "worker");

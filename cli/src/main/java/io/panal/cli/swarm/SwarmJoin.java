@@ -35,12 +35,12 @@ final class SwarmJoin implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         JsonObject request = JsonObject.empty()
-                .put("ListenAddr", Settings.listenAddress(arguments))
+                .put("ListenAddr", SwarmOptions.listenAddress(arguments))
                 .put("AdvertiseAddr", arguments.text("advertise-addr"))
                 .put("DataPathAddr", arguments.text("data-path-addr"))
                 .put("RemoteAddrs", List.of(arguments.operand(0)))
                 .put("JoinToken", token(arguments, session))
-                .put("Availability", Settings.availability(arguments));
+                .put("Availability", SwarmOptions.availability(arguments));
         session.engine().post(Operation.SWARM_JOIN, request.map());
         boolean manager = session.engine().get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable");
         session.out().println("This node joined a swarm as a " + (manager ? "manager." : "worker."));

@@ -37,7 +37,7 @@ final class SwarmRestore implements Subcommand.Action {
         JsonObject request = JsonObject.empty()
                 .put("Repository", OptionFiles.read(arguments.operand(0)))
                 .put("Snapshot", arguments.operands().size() > 1 ? arguments.operand(1) : "")
-                .put("ListenAddr", Settings.listenAddress(arguments))
+                .put("ListenAddr", SwarmOptions.listenAddress(arguments))
                 .put("AdvertiseAddr", arguments.text("advertise-addr"))
                 .put("DataPathAddr", arguments.text("data-path-addr"))
                 .put("Force", arguments.isOn("force"));

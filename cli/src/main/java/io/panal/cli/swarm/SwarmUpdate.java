@@ -22,11 +22,11 @@ final class SwarmUpdate implements Subcommand.Action {
             """
             --allow list   Rights that services may have
             --autolock   Change manager autolocking setting (true|false)
-            """ + Settings.OPTIONS + """
+            """ + SwarmOptions.OPTIONS + """
             --copy-nodes list   Nodes that may get standbys
             --log-keep string   Age of removed tasks' logs (7d)
             --log-keep-size string   Their size on each node (1g)
-            """ + Settings.RAFT_OPTIONS,
+            """ + SwarmOptions.RAFT_OPTIONS,
             CommandUsage.Arity.NONE);
 
     private SwarmUpdate() {}
@@ -47,7 +47,7 @@ final class SwarmUpdate implements Subcommand.Action {
         }
         JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
         boolean wasLocked = swarm.isTrue("Spec.EncryptionConfig.AutoLockManagers");
-        Settings.apply(arguments, swarm.tree("Spec"));
+        SwarmOptions.apply(arguments, swarm.tree("Spec"));
         if (arguments.has("allow")) {
             swarm.tree("Spec").make("Labels").put(Label.ALLOW.key(), String.join(",", arguments.all("allow")));
         }
@@ -62,7 +62,7 @@ final class SwarmUpdate implements Subcommand.Action {
         if (arguments.has("log-keep-size")) {
             swarm.tree("Spec").make("Labels").put(Label.LOG_KEEP_SIZE.key(), arguments.text("log-keep-size"));
         }
-        Settings.send(session.engine(), swarm, Settings.Rotation.NOTHING);
+        SwarmOptions.send(session.engine(), swarm, SwarmOptions.Rotation.NOTHING);
         session.out().println("Swarm updated.");
         if (!wasLocked && swarm.isTrue("Spec.EncryptionConfig.AutoLockManagers")) {
             UnlockKey.print(

@@ -31,7 +31,7 @@ final class UnlockKey implements Subcommand.Action {
             if (!swarm.isTrue("Spec.EncryptionConfig.AutoLockManagers")) {
                 throw CommandFailure.because("cannot rotate because autolock is not turned on");
             }
-            Settings.send(session.engine(), swarm, Settings.Rotation.UNLOCK_KEY);
+            SwarmOptions.send(session.engine(), swarm, SwarmOptions.Rotation.UNLOCK_KEY);
             if (!quiet) {
                 session.out().println("Successfully rotated manager unlock key.");
             }

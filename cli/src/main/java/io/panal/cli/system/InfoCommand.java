@@ -39,11 +39,11 @@ public final class InfoCommand implements Subcommand.Action {
         }
         String format = arguments.text("format");
         if (format.isEmpty()) {
-            session.out().print(text(info, ClientFacts.of("", session), unreachable));
+            session.out().print(text(info, ClientInfo.of("", session), unreachable));
         } else {
             info.put(
                     "ClientInfo",
-                    ClientFacts.of("", session).put("Debug", false).put("Plugins", List.of()));
+                    ClientInfo.of("", session).put("Debug", false).put("Plugins", List.of()));
             info.tree("ClientInfo").map().remove("ApiVersion");
             String template = format.equals("json") ? "{{json .}}" : format;
             session.out().print(FormatTemplates.parse(template).render(info.map()) + "\n");

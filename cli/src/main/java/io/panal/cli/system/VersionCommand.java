@@ -44,11 +44,11 @@ public final class VersionCommand implements Subcommand.Action {
         String unreachable = "";
         try {
             JsonObject server = session.engine().get(Operation.SYSTEM_VERSION);
-            facts.put("Client", ClientFacts.of(session.engine().version(), session))
+            facts.put("Client", ClientInfo.of(session.engine().version(), session))
                     .put("Server", server);
         } catch (UnreachableException noDaemon) {
             unreachable = String.valueOf(noDaemon.getMessage());
-            facts.put("Client", ClientFacts.of(EngineClient.NEWEST, session)).put("Server", null);
+            facts.put("Client", ClientInfo.of(EngineClient.NEWEST, session)).put("Server", null);
         }
         String format = arguments.text("format");
         session.out().print(format.isEmpty() ? text(facts) : formatted(format, facts));

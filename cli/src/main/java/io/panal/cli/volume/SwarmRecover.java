@@ -143,8 +143,8 @@ public final class SwarmRecover {
             return Optional.of(now.text("Transfer.ID")).filter(id -> !id.isEmpty());
         }
         if (prefersStandby(now)) {
-            session.out().print(VolumeTakeover.loss(now, session.now()));
-            return Optional.of(VolumeTakeover.begin(now, session));
+            session.out().print(VolumeFailover.loss(now, session.now()));
+            return Optional.of(VolumeFailover.begin(now, session));
         }
         String heir = heirs.getOrDefault(seen.text("NodeID"), "");
         String id;
@@ -162,7 +162,7 @@ public final class SwarmRecover {
     }
 
     private static boolean prefersStandby(JsonObject volume) {
-        if (!VolumeTakeover.isPossible(volume)) {
+        if (!VolumeFailover.isPossible(volume)) {
 return false;
 }
 if (!volume.has("LastGoodBackup")) {

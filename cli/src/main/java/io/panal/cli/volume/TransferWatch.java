@@ -3,8 +3,8 @@ package io.panal.cli.volume;
 import io.panal.cli.command.Session;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.json.JsonObject;
-import io.panal.client.progress.Display;
-import io.panal.client.progress.Watch;
+import io.panal.client.progress.ProgressDisplay;
+import io.panal.client.progress.ProgressPoller;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import io.panal.core.text.Sizes;
@@ -30,7 +30,7 @@ final class TransferWatch {
     private final String name;
     private final Set<String> ids;
     private final String kind;
-    private final Display display;
+    private final ProgressDisplay display;
     private final Map<String, String> told = new HashMap<>();
     private Duration answeredAt;
     private Duration underWayAt;
@@ -42,7 +42,7 @@ final class TransferWatch {
         this.name = name;
         this.ids = ids;
         this.kind = kind;
-        this.display = new Display(session.out(), session.isTerminal(), quiet);
+        this.display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
         this.answeredAt = session.elapsed();
         this.underWayAt = answeredAt;
     }
@@ -50,7 +50,7 @@ final class TransferWatch {
     /// @throws CommandFailure if the transfer has failed, or its services do not run afterwards
     void await() throws CommandFailure, IOException {
         String cancel = kind.equals(TAKEOVER) ? "" : ", and `panal volume cancel %s` ends it".formatted(name);
-        Watch.until(
+        ProgressPoller.until(
                 session,
                 this::look,
                 INTERRUPTED,
@@ -155,7 +155,7 @@ final class TransferWatch {
                                         .formatted(volumeName)
                                 : "";
                 String loss = kind.equals(TAKEOVER) && volume.has("LastTakeover.LossSeconds")
-                        ? " It lacks %s.".formatted(VolumeTakeover.describeLoss(volume.tree("LastTakeover")))
+                        ? " It lacks %s.".formatted(VolumeFailover.describeLoss(volume.tree("LastTakeover")))
                         : "";
                 session.out()
                         .println("Volume %s is on %s.%s%s"

@@ -6,8 +6,8 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
-import io.panal.client.progress.Display;
-import io.panal.client.progress.Watch;
+import io.panal.client.progress.ProgressDisplay;
+import io.panal.client.progress.ProgressPoller;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import io.panal.core.text.Sizes;
@@ -35,7 +35,7 @@ final class VolumeBackup {
     /// `Backup` or `Check`, as in the names of the API.
     private final String kind;
 
-    private final Display display;
+    private final ProgressDisplay display;
     private Duration answeredAt;
     private String told = "";
 
@@ -44,7 +44,7 @@ final class VolumeBackup {
         this.session = session;
         this.name = name;
         isQuiet = arguments.isOn("quiet");
-        display = new Display(session.out(), session.isTerminal(), isQuiet);
+        display = new ProgressDisplay(session.out(), session.isTerminal(), isQuiet);
         answeredAt = session.elapsed();
     }
 
@@ -90,7 +90,7 @@ final class VolumeBackup {
 
     /// Waits for the end of a backup or check, and prints its result.
     void await(String id) throws CommandFailure, IOException {
-        Watch.until(
+        ProgressPoller.until(
                 session,
                 () -> hasEnded(id),
                 TransferWatch.INTERRUPTED,

@@ -115,7 +115,7 @@ final class VolumeCarry {
         }
         DockerVolumes.Listing listing = DockerVolumes.list(engine);
         if (!listing.silent().isEmpty()) {
-            DockerVolumes.Silent silent = listing.silent().getFirst();
+            DockerVolumes.FailedNode silent = listing.silent().getFirst();
             throw CommandFailure.because(
                     unknown(silent) + (silent.nodeId().isEmpty() ? "" : "; or give another node with --node"));
         }
@@ -136,7 +136,7 @@ final class VolumeCarry {
         return servers;
     }
 
-    private static String unknown(DockerVolumes.Silent silent) {
+    private static String unknown(DockerVolumes.FailedNode silent) {
         return "Docker's volumes on %s are unknown: %s".formatted(shown(silent.hostname()), silent.reason());
     }
 
@@ -145,7 +145,7 @@ final class VolumeCarry {
             throw CommandFailure.because("--list shows all nodes: leave --node out");
         }
         DockerVolumes.Listing listing = DockerVolumes.list(session.engine());
-        List<DockerVolumes.Found> volumes = listing.volumes().stream()
+        List<DockerVolumes.ListedVolume> volumes = listing.volumes().stream()
                 .filter(volume -> names.isEmpty() || names.contains(volume.name()))
                 .toList();
         session.out()
@@ -153,7 +153,7 @@ final class VolumeCarry {
                         .map(VolumeCarry::row)
                         .collect(Collectors.joining("", "NODE\tVOLUME\tSTATUS\tUSED BY\n", ""))));
         session.out().flush();
-        for (DockerVolumes.Found volume : volumes) {
+        for (DockerVolumes.ListedVolume volume : volumes) {
             if (!volume.obstacle().isEmpty()) {
                 session.err()
                         .println("Warning: %s on %s: %s"
@@ -164,7 +164,7 @@ final class VolumeCarry {
         return listing.silent().isEmpty() ? 0 : 1;
     }
 
-    private static String row(DockerVolumes.Found volume) {
+    private static String row(DockerVolumes.ListedVolume volume) {
         String status = switch (volume.state()) {
             case FILLED, EMPTY ->
                 volume.users().stream().anyMatch(DockerVolumes.User::isRunning)

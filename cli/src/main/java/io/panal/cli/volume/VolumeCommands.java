@@ -54,7 +54,7 @@ public final class VolumeCommands {
                     case "restore" -> VolumeRestore.restore();
                     case "rm", "remove" -> VolumeRemove.remove();
                     case "snapshots" -> VolumeRestore.snapshots();
-                    case "takeover" -> VolumeTakeover.command();
+                    case "takeover" -> VolumeFailover.command();
                     default -> null;
                 });
     }

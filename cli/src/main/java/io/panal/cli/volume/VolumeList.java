@@ -107,9 +107,9 @@ final class VolumeList implements Subcommand.Action {
         if (standby.text("Hostname").isEmpty()) {
             return "No node";
         }
-        String copy = standby.has("CopiedAt") ? VolumeTakeover.age(standby, now) + " old" : "no copy yet";
+        String copy = standby.has("CopiedAt") ? VolumeFailover.age(standby, now) + " old" : "no copy yet";
         String text = standby.text("Hostname") + ", "
-                + (standby.has("LossSeconds") ? "lacks " + VolumeTakeover.describeLoss(standby) : copy);
+                + (standby.has("LossSeconds") ? "lacks " + VolumeFailover.describeLoss(standby) : copy);
         if (standby.has("CopiedAt") && !standby.text("Obstacle").isEmpty()) {
             return text + " (cannot take over)";
         }

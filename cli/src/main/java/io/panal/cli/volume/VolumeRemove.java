@@ -9,7 +9,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
-import io.panal.client.progress.Watch;
+import io.panal.client.progress.ProgressPoller;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import io.panal.core.text.Sizes;
@@ -40,7 +40,7 @@ final class VolumeRemove {
         EngineClient engine = session.engine();
         engine.delete(Operation.VOLUME_REMOVE, name);
         Duration begin = session.elapsed();
-        Watch.until(
+        ProgressPoller.until(
                 session,
                 () -> {
                     Optional<JsonObject> left = engine.list(Operation.VOLUME_LIST).stream()

@@ -50,7 +50,7 @@ class DoctorFixTest {
         var printed = new ByteArrayOutputStream();
         var out = new PrintStream(printed, true, StandardCharsets.UTF_8);
         var surroundings =
-                new Session.Surroundings(_ -> new Daemon(), InstantSource.system(), () -> Duration.ZERO, Thread::sleep);
+                new Session.Dependencies(_ -> new Daemon(), InstantSource.system(), () -> Duration.ZERO, Thread::sleep);
         new Cli(List.of(new Subcommand.Leaf(usage, new DoctorCommand(host))), surroundings)
                 .run(
                         List.of("-H", daemon, "examine", "--fix"),

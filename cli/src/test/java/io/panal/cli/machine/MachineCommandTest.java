@@ -21,9 +21,9 @@ class MachineCommandTest {
     @TempDir
     Path storage;
 
-    private record Said(int exit, String out, String err) {}
+    private record RunResult(int exit, String out, String err) {}
 
-    private Said panal(String line) {
+    private RunResult panal(String line) {
         var words = new ArrayList<>(List.of("machine"));
         words.addAll(line.isEmpty() ? List.of() : List.of(line.split(" ")));
         var out = new ByteArrayOutputStream();
@@ -39,7 +39,7 @@ class MachineCommandTest {
                                 "SHELL",
                                 "/bin/sh"),
                         new Streams(InputStream.nullInputStream(), new PrintStream(out), new PrintStream(err), false));
-        return new Said(exit, out.toString(), err.toString());
+        return new RunResult(exit, out.toString(), err.toString());
     }
 
     @ParameterizedTest(name = "machine {0}: {1}")

@@ -57,7 +57,7 @@ class NetworkDoctorTest {
         words.addAll(List.of(options));
         var out = new PrintStream(printed, true, StandardCharsets.UTF_8);
         var surroundings =
-                new Session.Surroundings(_ -> new Node(), InstantSource.system(), () -> Duration.ZERO, Thread::sleep);
+                new Session.Dependencies(_ -> new Node(), InstantSource.system(), () -> Duration.ZERO, Thread::sleep);
         return new Cli(List.of(), surroundings)
                 .run(words, Map.of(), new Session.Streams(InputStream.nullInputStream(), out, out, false));
     }

@@ -2,7 +2,7 @@ package io.panal.cli.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.compose.reading.FileSource.Found;
+import io.panal.compose.reading.FileSource.Result;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DiskFilesTest {
-    private static String text(Found found) {
-        return found instanceof Found.Content(byte[] bytes) ? new String(bytes, StandardCharsets.UTF_8) : "" + found;
+    private static String text(Result found) {
+        return found instanceof Result.Content(byte[] bytes) ? new String(bytes, StandardCharsets.UTF_8) : "" + found;
     }
 
     @Test
@@ -31,9 +31,9 @@ class DiskFilesTest {
         var files = new DiskFiles(InputStream.nullInputStream());
 
         assertThat(text(files.read(file.toString(), 4))).isEqualTo("a: 1");
-        assertThat(files.read(file.toString(), 3)).isEqualTo(new Found.TooLong(4));
-        assertThat(files.read(directory.toString(), 100)).isEqualTo(new Found.Unreadable("is a directory"));
-        assertThat(files.read(directory + "/none", 100)).isEqualTo(new Found.Missing());
-        assertThat(files.read("\0", 100)).isEqualTo(new Found.Missing());
+        assertThat(files.read(file.toString(), 3)).isEqualTo(new Result.TooLong(4));
+        assertThat(files.read(directory.toString(), 100)).isEqualTo(new Result.Unreadable("is a directory"));
+        assertThat(files.read(directory + "/none", 100)).isEqualTo(new Result.Missing());
+        assertThat(files.read("\0", 100)).isEqualTo(new Result.Missing());
     }
 }

@@ -42,7 +42,7 @@ class SwarmInviteTest {
     }
 
     private int run(InputStream in, String... words) {
-        var surroundings = new Session.Surroundings(
+        var surroundings = new Session.Dependencies(
                 _ -> new Manager(), InstantSource.system(), () -> Duration.ZERO, Thread::sleep);
         var streams = new Session.Streams(
                 in,

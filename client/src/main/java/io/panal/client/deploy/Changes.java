@@ -75,15 +75,15 @@ record Changes(
     private void addParts(CurrentStack present, TargetStack target, FileVersions holders) {
         for (JsonObject network : target.of(ObjectKind.NETWORK)) {
             if (!present.of(ObjectKind.NETWORK).containsKey(network.text("Name"))) {
-                parts.add(new DeploymentStep.Make(ObjectKind.NETWORK, network, JsonObject.empty()));
+                parts.add(new DeploymentStep.CreateObject(ObjectKind.NETWORK, network, JsonObject.empty()));
             }
         }
         for (ObjectKind kind : ObjectKind.FILES) {
             for (JsonObject file : target.of(kind)) {
                 switch (holders.of(kind).get(file.text("Name"))) {
-                    case FileVersions.FileVersion.ToMake(String _, JsonObject body, JsonObject previous) ->
-                        parts.add(new DeploymentStep.Make(kind, body, previous));
-                    case FileVersions.FileVersion.There(String _, JsonObject object) ->
+                    case FileVersions.FileVersion.ToCreate(String _, JsonObject body, JsonObject previous) ->
+                        parts.add(new DeploymentStep.CreateObject(kind, body, previous));
+                    case FileVersions.FileVersion.Existing(String _, JsonObject object) ->
                         relabel(kind, object, file.strings("Labels"));
                     case null -> throw new IllegalStateException("nothing holds " + file.text("Name"));
                 }
@@ -143,7 +143,7 @@ record Changes(
             Set<String> holding = new HashSet<>();
             holders.of(kind).values().forEach(holder -> holding.add(holder.name()));
             present.of(kind).forEach((name, object) -> {
-                var removal = new DeploymentStep.RemovePart(kind, object);
+                var removal = new DeploymentStep.RemoveObject(kind, object);
                 boolean isUsed = holding.contains(name)
                         || used.contains(kind.idOf(object))
                         || (kind == ObjectKind.SECRET && used.contains(name));
@@ -158,7 +158,7 @@ record Changes(
         Set<String> networks = names(target.of(ObjectKind.NETWORK));
         present.of(ObjectKind.NETWORK).forEach((name, network) -> {
             if (!networks.contains(name)) {
-                addRest(new DeploymentStep.RemovePart(ObjectKind.NETWORK, network), prune, unused);
+                addRest(new DeploymentStep.RemoveObject(ObjectKind.NETWORK, network), prune, unused);
             }
         });
     }

@@ -27,7 +27,7 @@ record CurrentStack(
     static final String LABEL = "com.docker.stack.namespace";
 
     static CurrentStack read(ParallelRequests requests, TargetStack target) throws IOException {
-        List<ParallelRequests.Work<List<JsonObject>>> works = new ArrayList<>();
+        List<ParallelRequests.EngineCall<List<JsonObject>>> works = new ArrayList<>();
         works.add(engine ->
                 engine.list(labelled(Operation.SERVICE_LIST, target.stack()).with("insertDefaults", false)));
         for (ObjectKind kind : ObjectKind.values()) {
@@ -51,7 +51,7 @@ record CurrentStack(
         for (ObjectKind kind : ObjectKind.values()) {
             Map<String, JsonObject> named = new TreeMap<>();
             found.get(at).forEach(object -> named.put(kind.nameOf(object), object));
-            named.values().removeIf(KeptFile::is);
+            named.values().removeIf(StoredComposeFile::is);
             parts.put(kind, named);
             outside.put(kind, new TreeMap<>());
             at++;

@@ -15,7 +15,7 @@ sealed interface DeploymentStep {
     /// Creates a network, secret or config.
     ///
     /// @param previous the version that this one replaces; empty if there is none
-    record Make(ObjectKind kind, JsonObject body, JsonObject previous) implements DeploymentStep {
+    record CreateObject(ObjectKind kind, JsonObject body, JsonObject previous) implements DeploymentStep {
         @Override
         public String subject() {
             return kind.word() + " " + body.text("Name");
@@ -56,7 +56,7 @@ sealed interface DeploymentStep {
     }
 
     /// Removes a network, secret or config, unless it is still in use.
-    record RemovePart(ObjectKind kind, JsonObject object) implements DeploymentStep {
+    record RemoveObject(ObjectKind kind, JsonObject object) implements DeploymentStep {
         @Override
         public String subject() {
             return kind.word() + " " + kind.nameOf(object);

@@ -31,16 +31,16 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
         String name();
 
         /// It exists.
-        record There(String name, JsonObject object) implements FileVersion {}
+        record Existing(String name, JsonObject object) implements FileVersion {}
 
         /// It must be created.
         ///
         /// @param previous the newest object with other content; empty if there is none
-        record ToMake(String name, JsonObject body, JsonObject previous) implements FileVersion {}
+        record ToCreate(String name, JsonObject body, JsonObject previous) implements FileVersion {}
     }
 
     static FileVersions read(ParallelRequests requests, TargetStack target, CurrentStack present) throws IOException {
-        List<ParallelRequests.Work<FileVersion>> works = new ArrayList<>();
+        List<ParallelRequests.EngineCall<FileVersion>> works = new ArrayList<>();
         for (ObjectKind kind : ObjectKind.FILES) {
             for (JsonObject file : target.of(kind)) {
                 works.add(engine -> holder(engine, kind, file, present.of(kind)));
@@ -80,19 +80,19 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
                     previous = object;
                 }
                 if (holds(engine, kind, object, file)) {
-                    return new FileVersion.There(object.text("Spec.Name"), object);
+                    return new FileVersion.Existing(object.text("Spec.Name"), object);
                 }
             }
         }
         if (!there.containsKey(name)) {
-            return new FileVersion.ToMake(name, file, previous);
+            return new FileVersion.ToCreate(name, file, previous);
         }
         String hash = hash(
                 kind == ObjectKind.SECRET ? engine.get(Operation.SWARM_INSPECT).text("ID") : "", file);
         String version = name.substring(0, Math.min(name.length(), LONGEST_NAME - HASH_DIGITS - 1)) + "_" + hash;
         JsonObject body = file.copy().put("Name", version);
         body.make("Labels").put(Label.VERSION_OF.key(), name);
-        return new FileVersion.ToMake(version, body, previous);
+        return new FileVersion.ToCreate(version, body, previous);
     }
 
     private static boolean holds(EngineClient engine, ObjectKind kind, JsonObject object, JsonObject file)

@@ -19,7 +19,7 @@ import java.util.Optional;
 /// @param sendsLogins whether the nodes get the logins
 /// @param built the stack's own images by name, for which no registry is asked; empty for one that is not built yet
 public record ImagePinning(
-        Resolution resolution, Path configuration, boolean sendsLogins, Map<String, Optional<Registry>> built) {
+        Resolution resolution, Path configuration, boolean sendsLogins, Map<String, Optional<RegistryImage>> built) {
     public ImagePinning {
         built = Map.copyOf(built);
     }
@@ -33,7 +33,7 @@ public record ImagePinning(
         return new ImagePinning(resolution, Path.of("/nonexistent"), false);
     }
 
-    public ImagePinning withBuilt(Map<String, Optional<Registry>> images) {
+    public ImagePinning withBuilt(Map<String, Optional<RegistryImage>> images) {
         return new ImagePinning(resolution, configuration, sendsLogins, images);
     }
 
@@ -58,13 +58,13 @@ public record ImagePinning(
                 .map(ImagePinning::image)
                 .distinct()
                 .toList();
-        List<ParallelRequests.Work<Optional<Registry>>> works = new ArrayList<>();
+        List<ParallelRequests.EngineCall<Optional<RegistryImage>>> works = new ArrayList<>();
         for (String image : asked) {
             String header = sendsLogins ? RegistryLogin.header(configuration, image) : "";
-            works.add(engine -> Registry.ask(engine, image, header));
+            works.add(engine -> RegistryImage.ask(engine, image, header));
         }
-        List<Optional<Registry>> responses = requests.all(works);
-        Map<String, Registry> found = new LinkedHashMap<>();
+        List<Optional<RegistryImage>> responses = requests.all(works);
+        Map<String, RegistryImage> found = new LinkedHashMap<>();
         built.forEach((image, pushedTo) -> pushedTo.ifPresent(registry -> found.put(image, registry)));
         for (int i = 0; i < asked.size(); i++) {
             String image = asked.get(i);
@@ -76,13 +76,13 @@ public record ImagePinning(
             JsonObject spec = service.copy();
             String image = image(spec);
             container(spec).put("Image", image);
-            Registry registry = found.get(image);
+            RegistryImage registry = found.get(image);
             if (registry != null && !runsWithoutPlatforms(image, spec, there)) {
                 pin(spec, image, registry);
             } else if (isRunning(image, spec, there)) {
                 keep(spec, there.getOrDefault(spec.text("Name"), JsonObject.empty()));
-            } else if (asked.contains(image) && !warnings.contains(Registry.unknown(image))) {
-                warnings.add(Registry.unknown(image));
+            } else if (asked.contains(image) && !warnings.contains(RegistryImage.unknown(image))) {
+                warnings.add(RegistryImage.unknown(image));
             }
             specs.add(spec);
         }
@@ -98,7 +98,7 @@ public record ImagePinning(
     }
 
     private static String image(JsonObject spec) {
-        return Registry.asked(spec.text("TaskTemplate.ContainerSpec.Image"));
+        return RegistryImage.asked(spec.text("TaskTemplate.ContainerSpec.Image"));
     }
 
     private static JsonObject container(JsonObject spec) {
@@ -112,7 +112,7 @@ public record ImagePinning(
         String written = service.strings("Spec.Labels").getOrDefault("com.docker.stack.image", "");
         if (deployed.contains(":moved-")
                 && !written.isEmpty()
-                && Registry.asked(written).equals(image)) {
+                && RegistryImage.asked(written).equals(image)) {
             return true;
         }
         return !deployed.isEmpty()
@@ -129,7 +129,7 @@ public record ImagePinning(
                         .isEmpty();
     }
 
-    private static void pin(JsonObject spec, String image, Registry registry) {
+    private static void pin(JsonObject spec, String image, RegistryImage registry) {
         Object desired = spec.at("TaskTemplate.Placement.Platforms");
         registry.pin(spec.make("TaskTemplate"), image);
         if (desired != null) {

@@ -42,7 +42,7 @@ final class Preview {
 
     private void step(DeploymentStep step) {
         switch (step) {
-            case DeploymentStep.Make(ObjectKind kind, JsonObject body, JsonObject previous)
+            case DeploymentStep.CreateObject(ObjectKind kind, JsonObject body, JsonObject previous)
             when !previous.map().isEmpty() -> {
                 line("~ " + step.subject() + ": a new version of "
                         + source(body).orElse(FileVersions.fileOf(previous)));
@@ -51,7 +51,7 @@ final class Preview {
                                 ? Differences.ofContents(bytes(previous.text("Spec.Data")), bytes(body.text("Data")))
                                 : List.of());
             }
-            case DeploymentStep.Make make ->
+            case DeploymentStep.CreateObject make ->
                 line("+ " + step.subject()
                         + source(make.body()).map(path -> ": a copy of " + path).orElse(""));
             case DeploymentStep.Relabel _ -> line("~ " + step.subject() + ": other labels");
@@ -65,7 +65,7 @@ final class Preview {
                 line("~ " + step.subject() + ": " + tasks(update));
                 details(Differences.ofServices(update.previous(), update.desired(), hidesValues));
             }
-            case DeploymentStep.RemoveService _, DeploymentStep.RemovePart _ -> line("- " + step.subject());
+            case DeploymentStep.RemoveService _, DeploymentStep.RemoveObject _ -> line("- " + step.subject());
         }
     }
 

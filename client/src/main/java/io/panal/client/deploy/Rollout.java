@@ -4,10 +4,10 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.health.ProblemList;
 import io.panal.client.json.JsonObject;
-import io.panal.client.progress.Display;
+import io.panal.client.progress.ProgressDisplay;
 import io.panal.client.progress.ProgressState;
-import io.panal.client.progress.Reasons;
-import io.panal.client.progress.Watch;
+import io.panal.client.progress.MissingTaskReasons;
+import io.panal.client.progress.ProgressPoller;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
@@ -37,7 +37,7 @@ public final class Rollout {
     private final String stack;
     private final Set<String> changed;
     private final Duration deadline;
-    private final Display display;
+    private final ProgressDisplay display;
     private final Map<String, String> shown = new HashMap<>();
     private final Map<String, Duration> doneSince = new HashMap<>();
     /// The canonical specifications of changed services when they were first seen.
@@ -48,7 +48,7 @@ public final class Rollout {
     /// A service has failed when so many tasks of one of its slots have.
     private int mostFailures = Integer.MAX_VALUE;
 
-    private Rollout(ClientSession session, String stack, Set<String> changed, Duration timeout, Display display)
+    private Rollout(ClientSession session, String stack, Set<String> changed, Duration timeout, ProgressDisplay display)
             throws CommandFailure {
         this.session = session;
         this.engine = session.engine();
@@ -64,16 +64,16 @@ public final class Rollout {
     /// @throws CommandFailure with the reason of each task that does not run
     public static void await(ClientSession session, String stack, Set<String> changed, Duration timeout, boolean quiet)
             throws CommandFailure, IOException {
-        var display = new Display(session.out(), session.isTerminal(), quiet);
+        var display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
         var rollout = new Rollout(session, stack, changed, timeout, display);
-        Watch.until(session, rollout::look, INTERRUPTED, rollout::interrupted);
+        ProgressPoller.until(session, rollout::look, INTERRUPTED, rollout::interrupted);
     }
 
     /// Like [#await], inside a server: it looks less often, and a crash loop ends the waiting, since nobody can
     /// press Ctrl-C.
     public static void follow(ClientSession session, String stack, Set<String> changed, Duration timeout)
             throws CommandFailure, IOException, InterruptedException {
-        var rollout = new Rollout(session, stack, changed, timeout, new Display(session.out(), false, false));
+        var rollout = new Rollout(session, stack, changed, timeout, new ProgressDisplay(session.out(), false, false));
         rollout.mostFailures = CRASH_LOOP;
         while (!rollout.look()) {
             session.pause(Duration.ofSeconds(1));
@@ -87,7 +87,7 @@ public final class Rollout {
     }
 
     /// All services by name, with their progress.
-    private record Seen(Map<String, JsonObject> services, Map<String, ProgressState> standings) {
+    private record StackProgress(Map<String, JsonObject> services, Map<String, ProgressState> standings) {
         long running() {
             return standings.values().stream().mapToLong(ProgressState::running).sum();
         }
@@ -111,7 +111,7 @@ public final class Rollout {
     }
 
     private boolean look() throws CommandFailure, IOException {
-        Seen seen;
+        StackProgress seen;
         try {
             seen = see();
             answered = session.elapsed();
@@ -176,7 +176,7 @@ public final class Rollout {
         return count + " " + thing + (count == 1 ? "" : "s");
     }
 
-    private Seen see() throws IOException {
+    private StackProgress see() throws IOException {
         Map<String, JsonObject> services = new TreeMap<>(Text.NATURAL);
         Map<String, List<JsonObject>> tasks = new HashMap<>();
         for (JsonObject service :
@@ -201,7 +201,7 @@ public final class Rollout {
                     service.text("Spec.Name"),
                     isNowhere ? new ProgressState(0, 0, List.of(), "it runs on no node") : standing);
         }
-        return new Seen(services, standings);
+        return new StackProgress(services, standings);
     }
 
     /// A global service also wants no task before its first one exists, and after all have completed.
@@ -257,7 +257,7 @@ public final class Rollout {
         return !isUpdating(service) && session.elapsed().minus(since).compareTo(period) >= 0;
     }
 
-    private void show(Seen seen) {
+    private void show(StackProgress seen) {
         seen.standings()
                 .forEach((name, standing) ->
                         show(name, standing, seen.services().getOrDefault(name, JsonObject.empty())));
@@ -270,7 +270,7 @@ public final class Rollout {
         String error = standing.lacking().stream()
                 // A failed task is replaced at once, so its error is seldom that of the newest task.
                 .flatMap(List::stream)
-                .filter(Reasons::hasFailed)
+                .filter(MissingTaskReasons::hasFailed)
                 .map(task -> task.text("Status.Err"))
                 .findFirst()
                 .map(failure -> service.texts("Waits").stream()
@@ -298,8 +298,8 @@ public final class Rollout {
         }
     }
 
-    private String reasons(Seen seen) throws IOException {
-        var reasons = new Reasons(engine, session.now());
+    private String reasons(StackProgress seen) throws IOException {
+        var reasons = new MissingTaskReasons(engine, session.now());
         List<String> lines = new ArrayList<>();
         lines.add("stack %s does not run completely: %d of %d tasks run"
                 .formatted(stack, seen.running(), seen.desired()));
@@ -318,7 +318,7 @@ public final class Rollout {
         return String.join("\n", lines);
     }
 
-    private List<String> problems(Seen seen) throws IOException {
+    private List<String> problems(StackProgress seen) throws IOException {
         return ProblemList.concerning(
                 seen.services().values().stream()
                         .map(service -> service.text("ID"))

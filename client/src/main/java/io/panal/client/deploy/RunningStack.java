@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 ///
 /// @param services sorted by name, and then the adopted ones
 /// @param secrets the secrets of the stack
-public record RunningStack(String name, List<JsonObject> services, List<JsonObject> secrets, Optional<KeptFile> file) {
+public record RunningStack(String name, List<JsonObject> services, List<JsonObject> secrets, Optional<StoredComposeFile> file) {
     public static RunningStack read(EngineClient engine, String name) throws IOException {
         return new RunningStack(
                 name,
@@ -31,7 +31,7 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
                         .sorted(Comparator.comparing(service -> service.text("Spec.Name")))
                         .toList(),
                 engine.list(CurrentStack.labelled(Operation.SECRET_LIST, name)),
-                KeptFile.read(engine, name));
+                StoredComposeFile.read(engine, name));
     }
 
     /// Changes with the kept file and with each service's specification; empty if there is no such stack.
@@ -61,7 +61,7 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
     ///
     /// @param hasDigests false for a file that is to be edited, in which a digest would override a new tag
     public JsonObject project(EngineClient engine, boolean hasDigests) throws IOException {
-        return WrittenProject.of(this, networks(engine, services), hasDigests);
+        return ProjectWriter.of(this, networks(engine, services), hasDigests);
     }
 
     /// This stack as if it had deployed a service that is in no stack.
@@ -81,9 +81,9 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
         Map<String, JsonObject> named = new TreeMap<>();
         services.forEach(service -> named.put(service.text("Spec.Name"), service));
         var present = new CurrentStack(read.parts(), named, read.outside());
-        List<String> lines = new ArrayList<>(EarlyRefusals.of(present, target));
-        lines.addAll(EarlyRefusals.remarks(present, target));
-        EarlyRefusals.missing(present, target).forEach(problem -> lines.add(problem.message()));
+        List<String> lines = new ArrayList<>(PreflightChecks.of(present, target));
+        lines.addAll(PreflightChecks.remarks(present, target));
+        PreflightChecks.missing(present, target).forEach(problem -> lines.add(problem.message()));
         FileVersions holders = FileVersions.read(requests, target, present);
         List<JsonObject> specs = ImagePinning.withoutLogins(ImagePinning.Resolution.NEVER)
                 .pin(requests, target.services(), named)

@@ -15,16 +15,16 @@ import java.util.stream.Stream;
 /// The leader checks `depends_on` against the specifications that it has. If it got the application first, the
 /// former migration would count as completed.
 final class ServiceOrder {
-    private final Map<String, Open> open = new LinkedHashMap<>();
+    private final Map<String, PendingStep> open = new LinkedHashMap<>();
 
-    private record Open(DeploymentStep step, Set<String> dependencies) {}
+    private record PendingStep(DeploymentStep step, Set<String> dependencies) {}
 
     ServiceOrder(List<DeploymentStep> steps) {
         for (DeploymentStep step : steps) {
             JsonObject spec = step.spec();
             ServiceExtensions extensions =
                     Settings.ofService(spec.strings("Labels")).extensions();
-            open.put(spec.text("Name"), new Open(step, extensions.dependsOn().keySet()));
+            open.put(spec.text("Name"), new PendingStep(step, extensions.dependsOn().keySet()));
         }
     }
 
@@ -36,21 +36,21 @@ final class ServiceOrder {
     List<DeploymentStep> next() {
         List<DeploymentStep> ready = open.values().stream()
                 .filter(one -> one.dependencies().stream().noneMatch(open::containsKey))
-                .map(Open::step)
+                .map(PendingStep::step)
                 .toList();
         return ready.isEmpty() ? steps() : ready;
     }
 
     List<DeploymentStep> steps() {
-        return open.values().stream().map(Open::step).toList();
+        return open.values().stream().map(PendingStep::step).toList();
     }
 
     void replace(DeploymentStep step) {
-        open.computeIfPresent(step.spec().text("Name"), (_, previous) -> new Open(step, previous.dependencies()));
+        open.computeIfPresent(step.spec().text("Name"), (_, previous) -> new PendingStep(step, previous.dependencies()));
     }
 
     /// The steps of services that still have the ports for which others were refused.
-    List<DeploymentStep> portHolders(List<Outcome> outcomes) {
+    List<DeploymentStep> portHolders(List<StepOutcome> outcomes) {
         List<String> holders = outcomes.stream()
                 .flatMap(outcome -> outcome.failure().stream())
                 .flatMap(failure ->
@@ -65,9 +65,9 @@ final class ServiceOrder {
     /// Removes the steps that succeeded.
     ///
     /// @return whether there was one
-    boolean advance(List<Outcome> outcomes) {
+    boolean advance(List<StepOutcome> outcomes) {
         int before = open.size();
-        for (Outcome outcome : outcomes) {
+        for (StepOutcome outcome : outcomes) {
             if (outcome.failure().isEmpty()) {
                 open.remove(outcome.step().spec().text("Name"));
             }

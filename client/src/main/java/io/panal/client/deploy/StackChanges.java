@@ -21,25 +21,25 @@ record StackChanges(
     static StackChanges of(ParallelRequests requests, TargetStack target, ImagePinning pinning, boolean prune)
             throws IOException {
         CurrentStack present = CurrentStack.read(requests, target);
-        List<String> refusals = EarlyRefusals.of(present, target);
-        if (!refusals.isEmpty() || !EarlyRefusals.missing(present, target).isEmpty()) {
+        List<String> refusals = PreflightChecks.of(present, target);
+        if (!refusals.isEmpty() || !PreflightChecks.missing(present, target).isEmpty()) {
             return new StackChanges(present, NONE, refusals, List.of(), Set.of());
         }
         FileVersions holders = FileVersions.read(requests, target, present);
         ImagePinning.Pinned pinned = pinning.pin(requests, target.services(), present.services());
         pinned.specs().forEach(spec -> settle(spec, present, holders));
-        List<String> warnings = new ArrayList<>(EarlyRefusals.remarks(present, target));
+        List<String> warnings = new ArrayList<>(PreflightChecks.remarks(present, target));
         warnings.addAll(pinned.warnings());
         Changes changes = Changes.between(present, target, holders, pinned.specs(), prune);
         VolumeNotes volumes = VolumeNotes.of(requests, target, changes);
         warnings.addAll(volumes.warnings());
-        HostTies ties = HostTies.of(requests, changes);
+        HostBindingChecks ties = HostBindingChecks.of(requests, changes);
         warnings.addAll(ties.warnings());
-        List<String> ofServices = new ArrayList<>(EarlyRefusals.ports(requests, present, changes.services()));
-        ofServices.addAll(EarlyRefusals.rights(requests, changes.services()));
+        List<String> ofServices = new ArrayList<>(PreflightChecks.ports(requests, present, changes.services()));
+        ofServices.addAll(PreflightChecks.rights(requests, changes.services()));
         ofServices.addAll(volumes.refusals());
         ofServices.addAll(ties.refusals());
-        ofServices.addAll(EarlyRefusals.denials(requests, changes));
+        ofServices.addAll(PreflightChecks.denials(requests, changes));
         return new StackChanges(present, changes, ofServices, warnings, volumes.facts());
     }
 
@@ -53,9 +53,9 @@ record StackChanges(
             for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.references())) {
                 String name = reference.text(kind.nameMember());
                 switch (holders.of(kind).get(name)) {
-                    case FileVersions.FileVersion.There(String held, JsonObject object) ->
+                    case FileVersions.FileVersion.Existing(String held, JsonObject object) ->
                         reference.put(kind.nameMember(), held).put(kind.idMember(), kind.idOf(object));
-                    case FileVersions.FileVersion.ToMake(String held, JsonObject _, JsonObject _) ->
+                    case FileVersions.FileVersion.ToCreate(String held, JsonObject _, JsonObject _) ->
                         reference.put(kind.nameMember(), held);
                     case null ->
                         reference.put(kind.idMember(), kind.idOf(outside.getOrDefault(name, JsonObject.empty())));

@@ -48,7 +48,7 @@ public final class StackDeployment {
 
     /// Describes what [#run] would change; empty if nothing.
     public String preview() throws CommandFailure, IOException {
-        Prospect prospect = prospect(look());
+        DryRunResult prospect = prospect(look());
         warn(prospect.warnings());
         return prospect.difference();
     }
@@ -56,7 +56,7 @@ public final class StackDeployment {
     /// @param difference empty if nothing would change
     /// @param kept objects that are no longer in the file, and stay
     /// @param missing refusals that have a place in the file
-    public record Prospect(
+    public record DryRunResult(
             String difference,
             List<String> warnings,
             List<String> kept,
@@ -64,16 +64,16 @@ public final class StackDeployment {
             List<String> refusals) {}
 
     /// What [#run] would do.
-    public Prospect prospect() throws CommandFailure, IOException {
+    public DryRunResult prospect() throws CommandFailure, IOException {
         return prospect(compare());
     }
 
-    private Prospect prospect(StackChanges now) {
-        return new Prospect(
+    private DryRunResult prospect(StackChanges now) {
+        return new DryRunResult(
                 Preview.of(now.changes(), now.volumes(), session.isHidingValues()),
                 now.warnings(),
                 now.changes().kept(),
-                EarlyRefusals.missing(now.present(), target),
+                PreflightChecks.missing(now.present(), target),
                 now.refusals());
     }
 
@@ -110,7 +110,7 @@ public final class StackDeployment {
     private StackChanges look() throws CommandFailure, IOException {
         StackChanges now = compare();
         List<String> refusals = Stream.concat(
-                        EarlyRefusals.missing(now.present(), target).stream().map(Problem::toString),
+                        PreflightChecks.missing(now.present(), target).stream().map(Problem::toString),
                         now.refusals().stream())
                 .toList();
         if (!refusals.isEmpty()) {
@@ -166,7 +166,7 @@ public final class StackDeployment {
     /// @return whether everything is done; otherwise another pass is needed
     private boolean apply(Changes changes) throws CommandFailure, IOException {
         for (List<DeploymentStep> steps : List.of(changes.parts(), changes.gone())) {
-            List<Outcome> outcomes = all(steps);
+            List<StepOutcome> outcomes = all(steps);
             refuse(outcomes);
             if (needsAnotherPass(outcomes)) {
                 return false;
@@ -180,12 +180,12 @@ public final class StackDeployment {
     /// @return whether all are done; otherwise another pass is needed
     private boolean send(ServiceOrder services) throws CommandFailure, IOException {
         while (!services.isEmpty()) {
-            List<Outcome> outcomes = all(services.next());
+            List<StepOutcome> outcomes = all(services.next());
             if (needsAnotherPass(outcomes)) {
                 return false;
             }
             if (!services.advance(outcomes)) {
-                List<Outcome> ofHolders = all(services.portHolders(outcomes));
+                List<StepOutcome> ofHolders = all(services.portHolders(outcomes));
                 if (!services.advance(ofHolders) && !exchangeRoutes(services, ofHolders)) {
                     refuse(outcomes);
                 }
@@ -196,7 +196,7 @@ public final class StackDeployment {
 
     /// @param ofHolders the refusals of services that hold what others want
     /// @return whether these only waited for each other's routes, which they have now
-    private boolean exchangeRoutes(ServiceOrder services, List<Outcome> ofHolders) throws IOException {
+    private boolean exchangeRoutes(ServiceOrder services, List<StepOutcome> ofHolders) throws IOException {
         List<DeploymentStep.Update> holders = RouteExchange.holders(services.steps());
         boolean isCircle = ofHolders.stream()
                 .allMatch(one -> services.portHolders(List.of(one)).stream().anyMatch(holders::contains));
@@ -204,31 +204,31 @@ public final class StackDeployment {
             return false;
         }
         holders.forEach(holder -> session.out().println("Exchanging the routes of " + holder.subject()));
-        ParallelRequests.Work<List<DeploymentStep.Update>> exchange =
+        ParallelRequests.EngineCall<List<DeploymentStep.Update>> exchange =
                 engine -> RouteExchange.exchange(holders, engine, id);
         requests.all(List.of(exchange)).getFirst().forEach(services::replace);
         return true;
     }
 
-    private List<Outcome> all(List<DeploymentStep> steps) throws IOException {
-        List<ParallelRequests.Work<Outcome>> works = new ArrayList<>();
+    private List<StepOutcome> all(List<DeploymentStep> steps) throws IOException {
+        List<ParallelRequests.EngineCall<StepOutcome>> works = new ArrayList<>();
         for (DeploymentStep step : steps) {
             String header = switch (step) {
                 case DeploymentStep.Create(JsonObject spec) -> pinning.header(spec);
                 case DeploymentStep.Update update -> pinning.header(update.spec());
-                case DeploymentStep.Make _,
+                case DeploymentStep.CreateObject _,
                         DeploymentStep.Relabel _,
                         DeploymentStep.RemoveService _,
-                        DeploymentStep.RemovePart _ -> "";
+                        DeploymentStep.RemoveObject _ -> "";
             };
-            works.add(engine -> Outcome.of(
+            works.add(engine -> StepOutcome.of(
                     step,
                     engine,
                     ids,
-                    new Outcome.Extras(header, id, target, step.spec().text("Name"))));
+                    new StepOutcome.RequestContext(header, id, target, step.spec().text("Name"))));
         }
-        List<Outcome> outcomes = requests.all(works);
-        for (Outcome outcome : outcomes) {
+        List<StepOutcome> outcomes = requests.all(works);
+        for (StepOutcome outcome : outcomes) {
             outcome.failure()
                     .ifPresentOrElse(
                             failure -> trouble = outcome.step().subject() + ": " + failure.getMessage(),
@@ -238,10 +238,10 @@ public final class StackDeployment {
         return outcomes;
     }
 
-    private void tell(Outcome done) {
+    private void tell(StepOutcome done) {
         DeploymentStep step = done.step();
         String verb = switch (step) {
-            case DeploymentStep.Make make -> {
+            case DeploymentStep.CreateObject make -> {
                 ids.put(step.subject(), make.kind().idOf(done.response()));
                 yield "Creating ";
             }
@@ -254,29 +254,29 @@ public final class StackDeployment {
                 yield "Updating ";
             }
             case DeploymentStep.Relabel _ -> "Updating ";
-            case DeploymentStep.RemoveService _, DeploymentStep.RemovePart _ -> "Removing ";
+            case DeploymentStep.RemoveService _, DeploymentStep.RemoveObject _ -> "Removing ";
         };
         session.out().println(verb + step.subject());
         warn(done.warnings());
     }
 
-    private static boolean needsAnotherPass(List<Outcome> outcomes) {
+    private static boolean needsAnotherPass(List<StepOutcome> outcomes) {
         return outcomes.stream()
                 .flatMap(outcome -> outcome.trouble().stream())
                 .anyMatch(kind -> kind != FailureKind.REFUSED);
     }
 
-    private static List<DeploymentStep> refused(List<Outcome> outcomes) {
+    private static List<DeploymentStep> refused(List<StepOutcome> outcomes) {
         return outcomes.stream()
                 .filter(outcome ->
                         outcome.trouble().filter(FailureKind.REFUSED::equals).isPresent())
-                .map(Outcome::step)
+                .map(StepOutcome::step)
                 .toList();
     }
 
-    private static void refuse(List<Outcome> outcomes) throws CommandFailure {
+    private static void refuse(List<StepOutcome> outcomes) throws CommandFailure {
         List<String> reasons = new ArrayList<>();
-        for (Outcome outcome : outcomes) {
+        for (StepOutcome outcome : outcomes) {
             if (outcome.trouble().filter(FailureKind.REFUSED::equals).isPresent()) {
                 reasons.add(outcome.step().subject() + ": "
                         + outcome.failure().map(IOException::getMessage).orElse(""));
@@ -292,7 +292,7 @@ public final class StackDeployment {
     ///
     /// @return whether no other pass is needed
     private boolean tidy(List<DeploymentStep> unused) throws IOException {
-        List<Outcome> outcomes = all(unused);
+        List<StepOutcome> outcomes = all(unused);
         for (DeploymentStep step : refused(outcomes)) {
             session.out().println("Keeping " + step.subject() + ", which is still in use");
         }

@@ -25,7 +25,7 @@ public record TargetStack(
         String stack,
         Map<ObjectKind, List<JsonObject>> parts,
         List<JsonObject> services,
-        List<Outside> outside,
+        List<External> outside,
         List<StackPlan.Pin> pins,
         Map<String, List<VolumeUse>> volumes) {
     public TargetStack {
@@ -37,21 +37,21 @@ public record TargetStack(
     }
 
     /// @param place the position in the compose file
-    public record Outside(ObjectKind kind, String name, Place place) {}
+    public record External(ObjectKind kind, String name, Place place) {}
 
     public static TargetStack of(StackPlan plan) throws IOException {
         Map<ObjectKind, List<JsonObject>> parts = new EnumMap<>(ObjectKind.class);
         parts.put(ObjectKind.NETWORK, bodies(plan.networks()));
         parts.put(ObjectKind.SECRET, bodies(plan.secrets()));
         parts.put(ObjectKind.CONFIG, bodies(plan.configs()));
-        List<Outside> outside = new ArrayList<>();
-        for (StackPlan.Outside other : plan.outside()) {
+        List<External> outside = new ArrayList<>();
+        for (StackPlan.ExternalObject other : plan.outside()) {
             ObjectKind kind = switch (other.kind()) {
                 case NETWORK -> ObjectKind.NETWORK;
                 case SECRET -> ObjectKind.SECRET;
                 case CONFIG -> ObjectKind.CONFIG;
             };
-            outside.add(new Outside(kind, other.name(), other.place()));
+            outside.add(new External(kind, other.name(), other.place()));
         }
         return new TargetStack(
                 plan.name(),

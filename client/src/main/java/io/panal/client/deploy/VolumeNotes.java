@@ -43,7 +43,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         if (steps.isEmpty()) {
             return notes;
         }
-        ParallelRequests.Work<Optional<Swarm>> reading = VolumeNotes::read;
+        ParallelRequests.EngineCall<Optional<Swarm>> reading = VolumeNotes::read;
         requests.all(List.of(reading)).getFirst().ifPresent(swarm -> {
             for (DeploymentStep step : steps) {
                 List<VolumeUse> uses = target.uses(step.spec().text("Name"));
@@ -97,9 +97,9 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
             case DeploymentStep.Update update -> update.service().tree("Spec");
             case DeploymentStep.RemoveService(JsonObject service) -> service.tree("Spec");
             case DeploymentStep.Create _,
-                    DeploymentStep.Make _,
+                    DeploymentStep.CreateObject _,
                     DeploymentStep.Relabel _,
-                    DeploymentStep.RemovePart _ -> JsonObject.empty();
+                    DeploymentStep.RemoveObject _ -> JsonObject.empty();
         };
     }
 

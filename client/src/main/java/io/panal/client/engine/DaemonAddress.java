@@ -15,18 +15,18 @@ import java.util.regex.Pattern;
 /// @param name the name as users write it, such as `unix:///run/panal/docker.sock`
 /// @param place the socket's address
 /// @param tls present if the connection is encrypted
-public record DaemonAddress(String name, Place place, Optional<Tls> tls) {
+public record DaemonAddress(String name, Transport place, Optional<Tls> tls) {
     /// A socket's address.
-    public sealed interface Place {
-        record Unix(Path path) implements Place {}
+    public sealed interface Transport {
+        record Unix(Path path) implements Transport {}
 
-        record Tcp(String host, int port) implements Place {}
+        record Tcp(String host, int port) implements Transport {}
 
         /// @param command speaks the Engine API on its standard streams
-        record Program(List<String> command) implements Place {}
+        record Program(List<String> command) implements Transport {}
 
         /// A socket that no path leads to safely.
-        non-sealed interface Indirect extends Place {
+        non-sealed interface Indirect extends Transport {
             SocketChannel connect() throws IOException;
         }
     }
@@ -44,7 +44,7 @@ public record DaemonAddress(String name, Place place, Optional<Tls> tls) {
         String kind = scheme < 0 ? "tcp" : text.substring(0, scheme);
         String rest = scheme < 0 ? text : text.substring(scheme + 3);
         return switch (kind) {
-            case "unix" -> new DaemonAddress(text, new Place.Unix(Path.of(rest)), Optional.empty());
+            case "unix" -> new DaemonAddress(text, new Transport.Unix(Path.of(rest)), Optional.empty());
             case "tcp", "http", "https" ->
                 new DaemonAddress(scheme < 0 ? "tcp://" + text : text, tcp(text, rest, tls), tls);
             case "ssh" -> new DaemonAddress(text, ssh(text, rest), Optional.empty());
@@ -53,7 +53,7 @@ public record DaemonAddress(String name, Place place, Optional<Tls> tls) {
     }
 
     /// The docker client's command (28.5), so that a key with a forced command serves both.
-    private static Place ssh(String text, String rest) throws UnreachableException {
+    private static Transport ssh(String text, String rest) throws UnreachableException {
         Matcher parts = Pattern.compile(
                         "(?:(\\w[\\w.@-]*)@)?(?:(\\w[\\w.-]*)|\\[([0-9a-fA-F:.]+)])(?::([0-9]+))?(?:/|(/[\\w./-]+))?")
                 .matcher(rest);
@@ -72,7 +72,7 @@ public record DaemonAddress(String name, Place place, Optional<Tls> tls) {
                 Objects.requireNonNullElse(parts.group(2), parts.group(3)),
                 "docker " + (parts.group(5) == null ? "" : "--host=unix://" + parts.group(5) + " ")
                         + "system dial-stdio"));
-        return new Place.Program(command);
+        return new Transport.Program(command);
     }
 
     private static UnreachableException invalid(String text) {
@@ -80,7 +80,7 @@ public record DaemonAddress(String name, Place place, Optional<Tls> tls) {
                 "Failed to initialize: unable to resolve docker endpoint: invalid bind address format: " + text);
     }
 
-    private static Place tcp(String text, String rest, Optional<Tls> tls) throws UnreachableException {
+    private static Transport tcp(String text, String rest, Optional<Tls> tls) throws UnreachableException {
         int slash = rest.indexOf('/');
         String address = slash < 0 ? rest : rest.substring(0, slash);
         int colon = address.lastIndexOf(':');
@@ -88,11 +88,11 @@ public record DaemonAddress(String name, Place place, Optional<Tls> tls) {
         String host = hasPort ? address.substring(0, colon) : address;
         host = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
         if (!hasPort) {
-            return new Place.Tcp(host, tls.isPresent() ? 2376 : 2375);
+            return new Transport.Tcp(host, tls.isPresent() ? 2376 : 2375);
         }
         try {
             int port = Integer.parseInt(address.substring(colon + 1));
-            return new Place.Tcp(host.isEmpty() ? "localhost" : host, port);
+            return new Transport.Tcp(host.isEmpty() ? "localhost" : host, port);
         } catch (NumberFormatException _) {
             throw invalid(text);
         }

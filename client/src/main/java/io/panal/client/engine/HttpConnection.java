@@ -15,7 +15,7 @@ public final class HttpConnection implements EngineTransport {
     private static final int PART = 65_536;
 
     private final DaemonAddress endpoint;
-    private @Nullable Wire wire;
+    private @Nullable EngineStreams wire;
 
     public HttpConnection(DaemonAddress endpoint) {
         this.endpoint = endpoint;
@@ -37,7 +37,7 @@ public final class HttpConnection implements EngineTransport {
 
     /// A connection is never used again after a failure.
     private Response sendOnce(String method, String path, String headers, byte[] body) throws IOException {
-        Wire current = wire == null ? Wire.open(endpoint) : wire;
+        EngineStreams current = wire == null ? EngineStreams.open(endpoint) : wire;
         wire = current;
         try {
             return exchange(current, method, path, headers, body);
@@ -59,7 +59,7 @@ public final class HttpConnection implements EngineTransport {
     @Override
     public Response send(String method, String path, String headers, InputStream body, long length) throws IOException {
         close();
-        Wire fresh = Wire.open(endpoint);
+        EngineStreams fresh = EngineStreams.open(endpoint);
         wire = fresh;
         String framing = length < 0 ? "Transfer-Encoding: chunked\r\n" : "Content-Length: " + length + "\r\n";
         fresh.out().write(bytes(head(method, path, headers + framing)));
@@ -81,7 +81,7 @@ public final class HttpConnection implements EngineTransport {
         }
     }
 
-    private static Response refusedEarly(Wire wire, UnsentException stopped) throws IOException {
+    private static Response refusedEarly(EngineStreams wire, UnsentException stopped) throws IOException {
         try {
             return readResponse(wire.in(), false);
         } catch (IOException silent) {
@@ -126,7 +126,7 @@ public final class HttpConnection implements EngineTransport {
                 + headers + "\r\n";
     }
 
-    private static Response exchange(Wire wire, String method, String path, String headers, byte[] body)
+    private static Response exchange(EngineStreams wire, String method, String path, String headers, byte[] body)
             throws IOException {
         String length = body.length > 0 || method.equals("POST") ? "Content-Length: " + body.length + "\r\n" : "";
         byte[] start = bytes(head(method, path, headers + length));
@@ -161,10 +161,10 @@ public final class HttpConnection implements EngineTransport {
             return InputStream.nullInputStream();
         }
         if ("chunked".equalsIgnoreCase(headers.get("transfer-encoding"))) {
-            return new Body(in, Body.CHUNKED);
+            return new ResponseBody(in, ResponseBody.CHUNKED);
         }
         String length = headers.get("content-length");
-        return new Body(in, length == null ? Body.TO_THE_END : Long.parseLong(length));
+        return new ResponseBody(in, length == null ? ResponseBody.TO_THE_END : Long.parseLong(length));
     }
 
     static String line(InputStream in) throws IOException {
@@ -184,7 +184,7 @@ public final class HttpConnection implements EngineTransport {
 
     @Override
     public void close() throws IOException {
-        Wire current = wire;
+        EngineStreams current = wire;
         wire = null;
         if (current == null) {
             return;

@@ -1,6 +1,6 @@
 package io.panal.client.engine;
 
-import io.panal.kernel.system.Workers;
+import io.panal.kernel.system.CommandThreads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class ParallelRequests implements AutoCloseable {
 
     /// One or more requests.
     @FunctionalInterface
-    public interface Work<T> {
+    public interface EngineCall<T> {
         T on(EngineClient engine) throws IOException;
     }
 
@@ -36,11 +36,11 @@ public final class ParallelRequests implements AutoCloseable {
     ///
     /// @return the results in the given order
     /// @throws IOException the first failure, after all have ended
-    public <T> List<T> all(List<? extends Work<? extends T>> works) throws IOException {
+    public <T> List<T> all(List<? extends EngineCall<? extends T>> works) throws IOException {
         int helpers = Math.min(connections, works.size()) - 1;
         if (helpers <= 0) {
             var results = new ArrayList<T>(works.size());
-            for (Work<? extends T> work : works) {
+            for (EngineCall<? extends T> work : works) {
                 results.add(work.on(first));
             }
             return results;
@@ -49,10 +49,10 @@ public final class ParallelRequests implements AutoCloseable {
         String version = first.version();
         var next = new AtomicInteger();
         var tasks = new ArrayList<FutureTask<T>>(works.size());
-        for (Work<? extends T> work : works) {
+        for (EngineCall<? extends T> work : works) {
             tasks.add(new FutureTask<>(() -> lent(work, version)));
         }
-        try (var threads = Workers.perTask()) {
+        try (var threads = CommandThreads.perTask()) {
             for (int i = 0; i <= helpers; i++) {
                 threads.execute(() -> {
                     for (int at = next.getAndIncrement(); at < tasks.size(); at = next.getAndIncrement()) {
@@ -64,7 +64,7 @@ public final class ParallelRequests implements AutoCloseable {
         return outcomes(tasks);
     }
 
-    private <T> T lent(Work<? extends T> work, String version) throws IOException {
+    private <T> T lent(EngineCall<? extends T> work, String version) throws IOException {
         EngineClient free = idle.pollFirst();
         EngineClient engine = free == null ? first.another(version) : free;
         try {

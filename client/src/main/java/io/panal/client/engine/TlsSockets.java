@@ -2,7 +2,7 @@ package io.panal.client.engine;
 
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
-import io.panal.kernel.crypto.TrialHandshake;
+import io.panal.kernel.crypto.ColdStartHandshake;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -14,15 +14,15 @@ final class TlsSockets {
 
     private TlsSockets() {}
 
-    static Socket over(Socket plain, DaemonAddress.Place.Tcp address, DaemonAddress.Tls tls) throws IOException {
+    static Socket over(Socket plain, DaemonAddress.Transport.Tcp address, DaemonAddress.Tls tls) throws IOException {
         if (tls.verify() && !Files.exists(tls.authority())) {
             throw new UnreachableException("Failed to initialize: unable to resolve docker endpoint: open "
                     + tls.authority() + ": no such file or directory");
         }
         SSLContext context = context(tls);
         return tls.verify()
-                ? TrialHandshake.with(context, plain, address.host())
-                : TrialHandshake.withAnyone(context, plain, address.host());
+                ? ColdStartHandshake.with(context, plain, address.host())
+                : ColdStartHandshake.withAnyone(context, plain, address.host());
     }
 
     private static SSLContext context(DaemonAddress.Tls tls) throws UnreachableException {

@@ -158,7 +158,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
     }
 
     /// The specification without tasks and ports.
-    JsonObject stopped(Whereabouts whereabouts) throws IOException {
+    JsonObject stopped(TaskLocations whereabouts) throws IOException {
         JsonObject spec = marked(original(), whereabouts, "stop-first");
         spec.tree("EndpointSpec").map().remove("Ports");
         Placements.add(spec, NOWHERE);
@@ -166,7 +166,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
     }
 
     /// Adds the label, and makes the update replace all tasks at once without ever rolling back.
-    static JsonObject marked(JsonObject spec, Whereabouts whereabouts, String order) {
+    static JsonObject marked(JsonObject spec, TaskLocations whereabouts, String order) {
         JsonObject mark = whereabouts
                 .json()
                 .put("EndpointSpec", spec.at("EndpointSpec"))

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Brings the images of Docker's services to this manager of Panal, from which other nodes get them.
-record ImageCopies(Swarms swarms) {
+record ImageCopies(MigrationSwarms swarms) {
     static final String TAR = "Content-Type: application/x-tar\r\n";
 
     enum Source {

@@ -23,18 +23,18 @@ final class ImageProbes {
     /// A busy node may be too late to offer its copy of an image, and a task would be tried again too.
     private static final int ATTEMPTS = 3;
 
-    private final Swarms swarms;
+    private final MigrationSwarms swarms;
     private final Inventory panal;
     private final Findings findings = new Findings();
     private boolean lacksImage;
 
-    private ImageProbes(Swarms swarms, Inventory panal) {
+    private ImageProbes(MigrationSwarms swarms, Inventory panal) {
         this.swarms = swarms;
         this.panal = panal;
     }
 
     /// @throws CommandFailure if a service has no node, or a node does not get its image
-    static void run(Swarms swarms, Inventory panal, List<ServicePlan> plans, Duration timeout)
+    static void run(MigrationSwarms swarms, Inventory panal, List<ServicePlan> plans, Duration timeout)
             throws CommandFailure, IOException {
         for (int attempt = 1; ; attempt++) {
             var probes = new ImageProbes(swarms, panal);

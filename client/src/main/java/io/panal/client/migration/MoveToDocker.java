@@ -6,7 +6,7 @@ import io.panal.client.progress.ProgressState;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.volume.DockerVolumes;
 import io.panal.client.volume.DockerVolumes.Carry;
-import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.client.volume.DockerVolumes.ListedVolume;
 import io.panal.client.volume.DockerVolumes.Listing;
 import io.panal.core.access.Operation;
 import java.io.IOException;
@@ -21,26 +21,26 @@ import java.util.stream.Stream;
 
 /// The way back: removes the services from Panal, carries their volumes, and starts Docker's services again.
 public final class MoveToDocker {
-    private final Swarms swarms;
+    private final MigrationSwarms swarms;
     private final MoveRequest request;
     private final Findings findings = new Findings();
 
-    private record Returning(DockerService service, Whereabouts whereabouts) {}
+    private record ReturningService(DockerService service, TaskLocations whereabouts) {}
 
-    public MoveToDocker(Swarms swarms, MoveRequest request) {
+    public MoveToDocker(MigrationSwarms swarms, MoveRequest request) {
         this.swarms = swarms;
         this.request = request;
     }
 
-    static Stream<JsonObject> inPanal(Survey survey, MoveRequest request) {
+    static Stream<JsonObject> inPanal(MigrationSnapshot survey, MoveRequest request) {
         return survey.panal().services().values().stream()
                 .filter(service -> request.stacks().contains(DockerService.stackOf(service)));
     }
 
     public void run() throws CommandFailure, IOException {
-        Survey survey = Survey.read(swarms);
+        MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         findings.addLosses(
-                new StackNeighbours(swarms, survey).readPanal(request.stacks()).findLosses(), request.isForced());
+                new StackWorkloadSplitter(swarms, survey).readPanal(request.stacks()).findLosses(), request.isForced());
         if (!request.isForced()) {
             survey.requireWholeGroups(request.stacks(), DockerService::isStopped, findings);
             inPanal(survey, request).forEach(service -> requireUnchanged(service, survey));
@@ -51,12 +51,12 @@ public final class MoveToDocker {
 
     /// Goes back without asking what has changed in Panal.
     void undo() throws CommandFailure, IOException {
-        Survey survey = Survey.read(swarms);
+        MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         List<JsonObject> pins = SwarmVolumes.list(swarms.panal()).orElse(List.of());
-        List<Returning> services = new ArrayList<>();
+        List<ReturningService> services = new ArrayList<>();
         for (DockerService service : survey.servicesOf(request.stacks())) {
             if (service.isMarked()) {
-                services.add(new Returning(service, located(service, pins, survey)));
+                services.add(new ReturningService(service, located(service, pins, survey)));
             } else if (!service.isJob() && survey.panal().services().containsKey(service.name())) {
                 findings.refuse(
                         service.subject(),
@@ -71,8 +71,8 @@ public final class MoveToDocker {
         }
         findings.notes().forEach(note -> swarms.say("Note: " + note));
         String advice = "The way back is not complete: run `panal stack move --back %s`.".formatted(request.names());
-        try (var _ = new Interruption(() -> swarms.say(advice))) {
-            List<Returning> recorded = record(services);
+        try (var _ = new InterruptHook(() -> swarms.say(advice))) {
+            List<ReturningService> recorded = record(services);
             stop(survey, recorded);
             carry(survey.volumes(), recorded);
             start(survey.docker(), recorded);
@@ -83,7 +83,7 @@ public final class MoveToDocker {
     }
 
     /// An older program may not understand the files of a newer one.
-    private void requireUnchanged(JsonObject service, Survey survey) {
+    private void requireUnchanged(JsonObject service, MigrationSnapshot survey) {
         String name = service.text("Spec.Name");
         if (service.has("PreviousSpec") || !survey.docker().services().containsKey(name)) {
             findings.refuse(
@@ -107,15 +107,15 @@ public final class MoveToDocker {
     }
 
     /// Panal may have moved a volume, or created one that Docker never had.
-    private Whereabouts located(DockerService service, List<JsonObject> pins, Survey survey) throws IOException {
-        Whereabouts previous = Whereabouts.read(service.mark());
+    private TaskLocations located(DockerService service, List<JsonObject> pins, MigrationSnapshot survey) throws IOException {
+        TaskLocations previous = TaskLocations.read(service.mark());
         List<String> named = SwarmVolumes.named(service.original());
-        List<Whereabouts.Held> volumes = new ArrayList<>(previous.volumes());
+        List<TaskLocations.NodeVolume> volumes = new ArrayList<>(previous.volumes());
         Set<String> written = survey.panal().volumeNames();
         for (JsonObject pin : pins) {
             String name = pin.text("Name");
             if (named.contains(name) || (service.mayMount(name) && !written.contains(name))) {
-                volumes.add(new Whereabouts.Held("", name, name, ""));
+                volumes.add(new TaskLocations.NodeVolume("", name, name, ""));
             }
             volumes.replaceAll(held -> held.name().equals(name) ? held.on(pin.text("Hostname")) : held);
             volumes.stream()
@@ -125,7 +125,7 @@ public final class MoveToDocker {
                             held.subject(),
                             "Docker has other files under this name: remove them, or use `panal volume move`"));
         }
-        var located = new Whereabouts(previous.nodes(), volumes, previous.running());
+        var located = new TaskLocations(previous.nodes(), volumes, previous.running());
         located.volumeNodes().forEach(node -> survey.requireNode(node, findings));
         if (!request.isForced()
                 && located.volumeNodes().size() > 1
@@ -137,32 +137,32 @@ public final class MoveToDocker {
         return located;
     }
 
-    private static boolean isIn(Whereabouts.Held held, Listing listing, DockerVolumes.State state) {
+    private static boolean isIn(TaskLocations.NodeVolume held, Listing listing, DockerVolumes.State state) {
         return held.in(listing).filter(found -> found.state() == state).isPresent();
     }
 
     /// Panal forgets the node of a volume that it hands back, so a repeated command needs it in the label.
-    private List<Returning> record(List<Returning> services) throws IOException {
-        List<Returning> recorded = new ArrayList<>();
-        for (Returning next : services) {
+    private List<ReturningService> record(List<ReturningService> services) throws IOException {
+        List<ReturningService> recorded = new ArrayList<>();
+        for (ReturningService next : services) {
             DockerService service = next.service();
-            if (service.isStopped() && !next.whereabouts().equals(Whereabouts.read(service.mark()))) {
+            if (service.isStopped() && !next.whereabouts().equals(TaskLocations.read(service.mark()))) {
                 service = service.update(swarms.docker(), service.stopped(next.whereabouts()));
             }
-            recorded.add(new Returning(service, next.whereabouts()));
+            recorded.add(new ReturningService(service, next.whereabouts()));
         }
         return recorded;
     }
 
     /// Also waits for what an interrupted command has stopped, in either swarm.
-    private void stop(Survey survey, List<Returning> services) throws CommandFailure, IOException {
+    private void stop(MigrationSnapshot survey, List<ReturningService> services) throws CommandFailure, IOException {
         Inventory.removeTemporary(swarms.panal());
         for (JsonObject service : inPanal(survey, request).toList()) {
             swarms.say("Removing service %s from Panal".formatted(service.text("Spec.Name")));
             swarms.panal().delete(Operation.SERVICE_REMOVE, service.text("ID"));
         }
         List<DockerService> stopped = services.stream()
-                .map(Returning::service)
+                .map(ReturningService::service)
                 .filter(DockerService::isStopped)
                 .toList();
         Duration began = swarms.session().elapsed();
@@ -178,7 +178,7 @@ public final class MoveToDocker {
     }
 
     /// Where Docker is ready, the server is on, and tasks run even if Panal's daemon has ended.
-    private boolean hasEndingTasks(Survey survey) throws IOException {
+    private boolean hasEndingTasks(MigrationSnapshot survey) throws IOException {
         List<JsonObject> tasks = swarms.panal().list(Operation.TASK_LIST);
         Set<String> services = swarms.panal().list(Operation.SERVICE_LIST).stream()
                 .map(service -> service.text("ID"))
@@ -195,15 +195,15 @@ public final class MoveToDocker {
                 .anyMatch(task -> !services.contains(task.text("ServiceID")) && TaskWaits.isLive(task, active));
     }
 
-    private void carry(Listing listing, List<Returning> services) throws IOException {
-        List<Whereabouts.Held> volumes = services.stream()
+    private void carry(Listing listing, List<ReturningService> services) throws IOException {
+        List<TaskLocations.NodeVolume> volumes = services.stream()
                 .filter(next -> next.service().isStopped())
                 .flatMap(next -> next.whereabouts().volumes().stream())
                 .toList();
         // A new task would not get an anonymous volume that has never left Docker. The detour gives it its name.
-        List<Whereabouts.Held> nameless = volumes.stream()
+        List<TaskLocations.NodeVolume> nameless = volumes.stream()
                 .filter(held -> held.isAnonymous() && isIn(held, listing, DockerVolumes.State.FILLED))
-                .filter(held -> held.in(listing).filter(Found::isAnonymous).isPresent())
+                .filter(held -> held.in(listing).filter(ListedVolume::isAnonymous).isPresent())
                 .toList();
         List<String> failures = swarms.carry(
                 nameless.stream().map(held -> held.toPanal(listing)).toList());
@@ -218,9 +218,9 @@ public final class MoveToDocker {
         }
     }
 
-    private void start(Inventory docker, List<Returning> services) throws CommandFailure, IOException {
+    private void start(Inventory docker, List<ReturningService> services) throws CommandFailure, IOException {
         List<DockerService> started = new ArrayList<>();
-        for (Returning next : services) {
+        for (ReturningService next : services) {
             swarms.say("Starting %s in Docker".formatted(next.service().subject()));
             // With stop-first, Docker would wait for the end of the tasks that never got a node.
             JsonObject spec = DockerService.marked(placed(next, docker), next.whereabouts(), "start-first");
@@ -241,12 +241,12 @@ public final class MoveToDocker {
     }
 
     /// Docker does not know where a service's files are.
-    private JsonObject placed(Returning next, Inventory docker) throws IOException {
+    private JsonObject placed(ReturningService next, Inventory docker) throws IOException {
         JsonObject spec = next.service().original();
-        Whereabouts whereabouts = next.whereabouts();
+        TaskLocations whereabouts = next.whereabouts();
         whereabouts.nameVolumesIn(spec);
         whereabouts.volumes().stream()
-                .filter(Whereabouts.Held::isAnonymous)
+                .filter(TaskLocations.NodeVolume::isAnonymous)
                 .forEach(held -> swarms.say("Note: %s: its files at %s are in the volume %s: add it to the compose file"
                         .formatted(next.service().subject(), held.target(), held.name())));
         boolean hasFiles = !whereabouts.volumes().isEmpty()

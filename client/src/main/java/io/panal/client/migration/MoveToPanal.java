@@ -22,15 +22,15 @@ import java.util.stream.Collectors;
 
 /// Stops stacks in Docker, carries their volumes, and starts them in Panal. All slow work comes before the stop.
 public final class MoveToPanal {
-    private final Swarms swarms;
+    private final MigrationSwarms swarms;
     private final MoveRequest request;
     private final String deployment = UUID.randomUUID().toString();
 
     /// @param services all that stop, or have stopped
     /// @param starting those that Panal still lacks
-    private record Plan(Survey survey, List<DockerService> services, List<ServicePlan> starting) {}
+    private record Plan(MigrationSnapshot survey, List<DockerService> services, List<ServicePlan> starting) {}
 
-    public MoveToPanal(Swarms swarms, MoveRequest request) {
+    public MoveToPanal(MigrationSwarms swarms, MoveRequest request) {
         this.swarms = swarms;
         this.request = request;
     }
@@ -38,7 +38,7 @@ public final class MoveToPanal {
     public void run() throws CommandFailure, IOException {
         Plan plan = prepare();
         List<String> failures;
-        try (var _ = new Interruption(() -> swarms.say(advice()))) {
+        try (var _ = new InterruptHook(() -> swarms.say(advice()))) {
             Map<String, Long> awaited = stop(plan);
             failures = start(plan);
             if (failures.isEmpty()) {
@@ -61,15 +61,15 @@ public final class MoveToPanal {
 
     /// For a move by hand.
     public void stopOnly() throws CommandFailure, IOException {
-        Survey survey = Survey.read(swarms);
+        MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         var plan = new Plan(survey, lasting(survey), List.of());
         var findings = new Findings();
         Set<String> volumes = new TreeSet<>();
         for (DockerService service : plan.services()) {
             new ServiceChecks(survey, findings).requireUpdated(service);
-            Whereabouts whereabouts = Whereabouts.of(service, survey.docker(), survey.volumes(), findings);
+            TaskLocations whereabouts = TaskLocations.of(service, survey.docker(), survey.volumes(), findings);
             whereabouts.nodes().forEach(node -> survey.requireNode(node, findings));
-            for (Whereabouts.Held held : whereabouts.volumes()) {
+            for (TaskLocations.NodeVolume held : whereabouts.volumes()) {
                 new ServiceChecks(survey, findings).requireHistory(held);
                 volumes.add("panal volume carry --node %s %s%s"
                         .formatted(
@@ -86,8 +86,8 @@ public final class MoveToPanal {
         }
     }
 
-    private Findings findLosses(Survey survey) throws IOException {
-        return new StackNeighbours(swarms, survey)
+    private Findings findLosses(MigrationSnapshot survey) throws IOException {
+        return new StackWorkloadSplitter(swarms, survey)
                 .readDocker(request.stacks(), request.omitted())
                 .findLosses();
     }
@@ -97,7 +97,7 @@ public final class MoveToPanal {
                 .formatted(request.names());
     }
 
-    private List<DockerService> lasting(Survey survey) throws CommandFailure {
+    private List<DockerService> lasting(MigrationSnapshot survey) throws CommandFailure {
         return survey.servicesOf(request.stacks()).stream()
                 .filter(service -> !service.isJob())
                 .toList();
@@ -112,7 +112,7 @@ public final class MoveToPanal {
         }
         Set<String> needs =
                 first.starting().stream().flatMap(ServicePlan::needs).collect(Collectors.toSet());
-        Copies copies = Copies.plan(swarms, first.survey(), needs::contains, findings);
+        ObjectCopier copies = ObjectCopier.plan(swarms, first.survey(), needs::contains, findings);
         copies.steps().forEach(step -> findings.refuse(step.subject(), "it is not copied yet: run `panal import`"));
         findings.requireNoObstacle();
         copies.run();
@@ -134,7 +134,7 @@ public final class MoveToPanal {
     }
 
     private Plan plan(Findings findings) throws CommandFailure, IOException {
-        Survey survey = Survey.read(swarms);
+        MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         List<DockerService> services = new ArrayList<>(survey.servicesOf(request.stacks()));
         Set<String> names = services.stream().map(DockerService::name).collect(Collectors.toSet());
         request.omitted().stream()
@@ -163,9 +163,9 @@ public final class MoveToPanal {
     /// @return how many tasks must run in Panal afterwards, by service
     private Map<String, Long> stop(Plan plan) throws IOException {
         Map<String, Long> awaited = new TreeMap<>();
-        List<ParallelRequests.Work<DockerService>> stops = new ArrayList<>();
+        List<ParallelRequests.EngineCall<DockerService>> stops = new ArrayList<>();
         for (DockerService service : plan.services()) {
-            Whereabouts whereabouts = plan.survey().whereabouts(service);
+            TaskLocations whereabouts = plan.survey().whereabouts(service);
             if (!service.isStopped()) {
                 swarms.say("Stopping %s in Docker".formatted(service.subject()));
                 stops.add(docker -> service.update(docker, service.stopped(whereabouts)));
@@ -185,7 +185,7 @@ public final class MoveToPanal {
     ///
     /// @return what Panal has refused
     private List<String> start(Plan plan) throws CommandFailure, IOException {
-        List<StackGroup> waiting = new ArrayList<>(StackGroup.of(plan.services(), Survey::volumesOf));
+        List<StackGroup> waiting = new ArrayList<>(StackGroup.of(plan.services(), MigrationSnapshot::volumesOf));
         Duration began = swarms.session().elapsed();
         List<String> failures = List.of();
         while (!waiting.isEmpty() && failures.isEmpty()) {
@@ -220,7 +220,7 @@ public final class MoveToPanal {
                 .toList();
     }
 
-    private List<String> takeOver(Survey survey, List<ServicePlan> plans) throws CommandFailure, IOException {
+    private List<String> takeOver(MigrationSnapshot survey, List<ServicePlan> plans) throws CommandFailure, IOException {
         List<String> failures = swarms.carry(plans.stream()
                 .flatMap(plan -> plan.whereabouts().volumes().stream())
                 .map(held -> held.toPanal(survey.volumes()))
@@ -228,7 +228,7 @@ public final class MoveToPanal {
         if (!failures.isEmpty()) {
             return failures;
         }
-        List<ParallelRequests.Work<Optional<String>>> creations = new ArrayList<>();
+        List<ParallelRequests.EngineCall<Optional<String>>> creations = new ArrayList<>();
         for (ServicePlan plan : plans) {
             swarms.say("Starting %s in Panal".formatted(plan.service().subject()));
             creations.add(panal -> create(panal, plan, survey));
@@ -238,7 +238,7 @@ public final class MoveToPanal {
                 .toList();
     }
 
-    private Optional<String> create(EngineClient panal, ServicePlan plan, Survey survey) throws IOException {
+    private Optional<String> create(EngineClient panal, ServicePlan plan, MigrationSnapshot survey) throws IOException {
         // A deployment is refused for an external volume that no task has created yet.
         RequestPath path = RequestPath.of(Operation.SERVICE_CREATE)
                 .with("deployment", plan.whereabouts().wasRunning() ? deployment : "")

@@ -15,7 +15,7 @@ public final class ProjectImport {
     /// Imports all projects that have not moved.
     ///
     /// @throws CommandFailure if something cannot move, after all the rest was copied
-    public static void run(Swarms swarms, boolean isDry) throws CommandFailure, IOException {
+    public static void run(MigrationSwarms swarms, boolean isDry) throws CommandFailure, IOException {
         ProjectSurvey survey = ProjectSurvey.read(swarms);
         if (survey.docker().names().isEmpty()) {
             throw CommandFailure.because(

@@ -3,7 +3,7 @@ package io.panal.client.migration;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import io.panal.client.volume.DockerVolumes;
-import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.client.volume.DockerVolumes.ListedVolume;
 import io.panal.core.access.Operation;
 import io.panal.core.manager.allocator.Subnet;
 import java.io.IOException;
@@ -23,13 +23,13 @@ final class ProjectPlan {
     private static final Pattern IPV4_ADDRESS = Pattern.compile("\\b\\d{1,3}(\\.\\d{1,3}){3}\\b");
     private static final String IMAGE_LABEL = "com.docker.compose.image";
 
-    private final Swarms swarms;
+    private final MigrationSwarms swarms;
     private final ProjectSurvey survey;
     private final Findings findings;
     private final List<PlainContainer> originals;
     private final List<ContainerPlan> containers = new ArrayList<>();
     private final Set<String> renumberedNetworks = new TreeSet<>();
-    private final List<Copies.Step> networksAndVolumes = new ArrayList<>();
+    private final List<ObjectCopier.Step> networksAndVolumes = new ArrayList<>();
 
     /// Docker's ids of the images that Panal lacks, by their names in Panal.
     private final Map<String, String> missingImages = new TreeMap<>();
@@ -38,7 +38,7 @@ final class ProjectPlan {
     private final Findings losses;
 
     /// Makes the plan, and changes nothing.
-    ProjectPlan(Swarms swarms, ProjectSurvey survey, Set<String> projects, Findings findings) throws IOException {
+    ProjectPlan(MigrationSwarms swarms, ProjectSurvey survey, Set<String> projects, Findings findings) throws IOException {
         this.swarms = swarms;
         this.survey = survey;
         this.findings = findings;
@@ -54,7 +54,7 @@ final class ProjectPlan {
         for (String volume : survey.docker().volumes(projects)) {
             planVolume(volume);
         }
-        for (List<PlainContainer> group : ContainerRuns.orderByDependencies(originals)) {
+        for (List<PlainContainer> group : ProjectContainerRunner.orderByDependencies(originals)) {
             for (PlainContainer original : group) {
                 ContainerPlan plan = ContainerPlan.of(original, originals, renumberedNetworks, findings);
                 planImage(plan);
@@ -107,7 +107,7 @@ final class ProjectPlan {
                 findings.note(subject, "its bridge gets another interface name: check firewall rules");
             }
             networksAndVolumes.add(
-                    new Copies.Step(subject, "", () -> swarms.panal().post(Operation.NETWORK_CREATE, body.map())));
+                    new ObjectCopier.Step(subject, "", () -> swarms.panal().post(Operation.NETWORK_CREATE, body.map())));
         }
     }
 
@@ -116,7 +116,7 @@ final class ProjectPlan {
         JsonObject fixed = container.endpoint(name).tree("IPAMConfig");
         List<String> addresses = new ArrayList<>(List.of(fixed.text("IPv4Address"), fixed.text("IPv6Address")));
         addresses.removeIf(String::isEmpty);
-        List<Subnet> subnets = Copies.subnets(network);
+        List<Subnet> subnets = ObjectCopier.subnets(network);
         for (String path : List.of("Config.Env", "Config.Cmd", "HostConfig.ExtraHosts", "HostConfig.Dns")) {
             IPV4_ADDRESS
                     .matcher(String.join(" ", container.json().texts(path)))
@@ -134,7 +134,7 @@ final class ProjectPlan {
 
     private void planVolume(String name) throws IOException {
         String subject = "volume " + name;
-        Optional<Found> found = survey.volumes().stream()
+        Optional<ListedVolume> found = survey.volumes().stream()
                 .filter(volume -> volume.name().equals(name))
                 .findFirst();
         if (found.isEmpty()) {
@@ -171,7 +171,7 @@ final class ProjectPlan {
                     "DriverOpts",
                     volume.strings("Options"));
             networksAndVolumes.add(
-                    new Copies.Step(subject, "", () -> swarms.panal().post(Operation.VOLUME_CREATE, body)));
+                    new ObjectCopier.Step(subject, "", () -> swarms.panal().post(Operation.VOLUME_CREATE, body)));
         } else if (!twin.get().strings("Options").equals(volume.strings("Options"))) {
             findings.refuse(subject, "Panal has one of this name with other options: remove that one");
         }
@@ -271,7 +271,7 @@ final class ProjectPlan {
     }
 
     void createNetworksAndVolumes() throws IOException {
-        for (Copies.Step step : networksAndVolumes) {
+        for (ObjectCopier.Step step : networksAndVolumes) {
             try {
                 step.action().run();
             } catch (RefusedException refused) {

@@ -6,7 +6,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.volume.DockerVolumes;
 import io.panal.client.volume.DockerVolumes.Carry;
-import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.client.volume.DockerVolumes.ListedVolume;
 import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,14 +23,14 @@ record ProjectSurvey(
         String hostname,
         ComposeProjects docker,
         List<PlainContainer> panal,
-        List<Found> volumes,
+        List<ListedVolume> volumes,
         List<JsonObject> pins) {
-    static ProjectSurvey read(Swarms swarms) throws CommandFailure, IOException {
+    static ProjectSurvey read(MigrationSwarms swarms) throws CommandFailure, IOException {
         JsonObject info = swarms.panal().get(Operation.SYSTEM_INFO);
         boolean isManager = info.isTrue("Swarm.ControlAvailable");
         String node = isManager ? info.text("Swarm.NodeID") : "";
         DockerVolumes.Listing listing = DockerVolumes.list(swarms.panal());
-        for (DockerVolumes.Silent silent : listing.silent()) {
+        for (DockerVolumes.FailedNode silent : listing.silent()) {
             if (silent.nodeId().equals(node)) {
                 throw CommandFailure.because("Panal cannot list Docker's volumes: " + silent.reason());
             }
@@ -62,21 +62,21 @@ record ProjectSurvey(
     }
 
     /// Returns the projects' volumes whose files are in a data root, and not on a device or share.
-    Stream<Found> localVolumes(Set<String> projects) {
+    Stream<ListedVolume> localVolumes(Set<String> projects) {
         Set<String> names = docker.volumes(projects);
         return volumes.stream()
                 .filter(found -> names.contains(found.name()) && found.state() != DockerVolumes.State.ELSEWHERE);
     }
 
     /// Carries the projects' volumes that are not on the desired side yet.
-    void carryVolumes(Swarms swarms, Set<String> projects, boolean isBack) throws IOException {
+    void carryVolumes(MigrationSwarms swarms, Set<String> projects, boolean isBack) throws IOException {
         List<Carry> carries = new ArrayList<>();
         for (String name : docker.volumes(projects)) {
             // A volume that Docker has pruned since the move is not listed.
-            Found volume = volumes.stream()
+            ListedVolume volume = volumes.stream()
                     .filter(found -> found.name().equals(name))
                     .findFirst()
-                    .orElse(new Found("", "", name, DockerVolumes.State.CARRIED, "", List.of()));
+                    .orElse(new ListedVolume("", "", name, DockerVolumes.State.CARRIED, "", List.of()));
             boolean isInPanal = Inventory.find(swarms.panal(), Operation.VOLUME_INSPECT_LOCAL, name)
                     .filter(twin -> !twin.has("Options.device"))
                     .isPresent();
@@ -106,7 +106,7 @@ record ProjectSurvey(
     }
 
     /// Divides the workloads of the engine that the projects leave.
-    private Neighbours readNeighbours(EngineClient engine, Set<String> projects, Map<String, String> projectByContainer)
+    private WorkloadSplit readNeighbours(EngineClient engine, Set<String> projects, Map<String, String> projectByContainer)
             throws IOException {
         List<Workload> moving = new ArrayList<>();
         List<Workload> staying = new ArrayList<>();
@@ -117,20 +117,20 @@ record ProjectSurvey(
                 side.add(Workload.ofContainer(container, hostname));
             }
         }
-        if (Swarms.isManager(engine)) {
+        if (MigrationSwarms.isManager(engine)) {
             Inventory swarm = Inventory.read(engine);
             DockerService.all(swarm).stream()
                     .filter(service -> !service.isStopped())
                     .forEach(service -> staying.add(Workload.ofService(service, swarm, List.of())));
         }
-        return new Neighbours(moving, staying, engine.isPanal(), projectByContainer);
+        return new WorkloadSplit(moving, staying, engine.isPanal(), projectByContainer);
     }
 
     /// Refuses the move while a service of Panal would run beside the projects' containers, or use their volumes.
     void requireNoService(EngineClient engine, Set<String> projects, Findings findings) throws IOException {
         Set<String> names = docker.volumes(projects);
         for (JsonObject service :
-                Swarms.isManager(engine) ? engine.list(Operation.SERVICE_LIST) : List.<JsonObject>of()) {
+                MigrationSwarms.isManager(engine) ? engine.list(Operation.SERVICE_LIST) : List.<JsonObject>of()) {
             if (projects.contains(DockerService.stackOf(service))
                     || SwarmVolumes.named(service.tree("Spec")).stream().anyMatch(names::contains)) {
                 findings.refuse(

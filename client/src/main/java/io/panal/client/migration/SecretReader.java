@@ -29,11 +29,11 @@ final class SecretReader {
             tar -ch --hard-dereference /bin/cat /bin/sleep \
             $({ ldd /bin/cat; ldd /bin/sleep; } | grep -o '/[^ ]*' | sort -u)""";
 
-    private final Swarms swarms;
+    private final MigrationSwarms swarms;
     private final EngineClient docker;
     private boolean isEnded;
 
-    private SecretReader(Swarms swarms) {
+    private SecretReader(MigrationSwarms swarms) {
         this.swarms = swarms;
         this.docker = swarms.docker();
     }
@@ -50,7 +50,7 @@ final class SecretReader {
     }
 
     /// @return the content in Base64, by the secret's name
-    static Map<String, String> read(Swarms swarms, List<JsonObject> secrets) throws CommandFailure, IOException {
+    static Map<String, String> read(MigrationSwarms swarms, List<JsonObject> secrets) throws CommandFailure, IOException {
         // A killed command may have left its reader.
         new SecretReader(swarms).remove();
         Map<String, String> contents = new TreeMap<>();
@@ -59,7 +59,7 @@ final class SecretReader {
         }
         swarms.say("Reading secrets through the service %s in Docker".formatted(NAME));
         var reader = new SecretReader(swarms);
-        try (var _ = new Interruption(reader::remove)) {
+        try (var _ = new InterruptHook(reader::remove)) {
             try {
                 String container = reader.awaitContainer(reader.create(secrets));
                 for (JsonObject secret : secrets) {

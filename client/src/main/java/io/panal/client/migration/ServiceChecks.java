@@ -3,7 +3,7 @@ package io.panal.client.migration;
 import io.panal.client.json.JsonObject;
 import io.panal.client.route.ProxySource;
 import io.panal.client.volume.DockerVolumes;
-import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.client.volume.DockerVolumes.ListedVolume;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Label;
 import io.panal.core.model.Settings;
@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Finds out why services could not run in Panal, before anything stops.
-record ServiceChecks(Survey survey, Findings findings) {
+record ServiceChecks(MigrationSnapshot survey, Findings findings) {
     /// @param stopping the names of the services that stop with it
     void check(ServicePlan plan, Set<String> stopping) {
         DockerService service = plan.service();
@@ -123,7 +123,7 @@ record ServiceChecks(Survey survey, Findings findings) {
         }
     }
 
-    void requireHistory(Whereabouts.Held held) {
+    void requireHistory(TaskLocations.NodeVolume held) {
         long history = survey.docker().swarm().number("Spec.Orchestration.TaskHistoryRetentionLimit");
         if (held.isAnonymous() && (history == 0 || history == 1)) {
             findings.refuse(
@@ -132,10 +132,10 @@ record ServiceChecks(Survey survey, Findings findings) {
         }
     }
 
-    private void volume(Whereabouts.Held held, Set<String> stopping) {
+    private void volume(TaskLocations.NodeVolume held, Set<String> stopping) {
         survey.requireNode(held.node(), findings);
         requireHistory(held);
-        Optional<Found> found = held.in(survey.volumes());
+        Optional<ListedVolume> found = held.in(survey.volumes());
         if (found.isEmpty() || found.get().state() == DockerVolumes.State.CARRIED) {
             return;
         }

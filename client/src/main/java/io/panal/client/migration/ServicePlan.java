@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 /// What one of Docker's services becomes in Panal.
 ///
 /// @param spec Panal's; its references have empty ids until the secrets and configs are copied
-record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject spec) {
+record ServicePlan(DockerService service, TaskLocations whereabouts, JsonObject spec) {
     static final String SOCKET = "/run/panal/docker.sock";
 
     /// Leaves out jobs, and the services that have moved.
-    static List<ServicePlan> of(List<DockerService> services, Survey survey, Findings findings) throws IOException {
+    static List<ServicePlan> of(List<DockerService> services, MigrationSnapshot survey, Findings findings) throws IOException {
         List<ServicePlan> plans = new ArrayList<>();
         for (DockerService service : services) {
             if (service.isJob() && service.isRunning()) {
@@ -27,7 +27,7 @@ record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject sp
             } else if (!survey.isMoved(service)) {
                 plans.add(new ServicePlan(
                         service,
-                        Whereabouts.of(service, survey.docker(), survey.volumes(), findings),
+                        TaskLocations.of(service, survey.docker(), survey.volumes(), findings),
                         service.original()));
             }
         }
@@ -39,7 +39,7 @@ record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject sp
         return plans;
     }
 
-    private void translate(Survey survey, Findings findings) {
+    private void translate(MigrationSnapshot survey, Findings findings) {
         List<JsonObject> attachments = Inventory.attachments(spec);
         attachments.forEach(
                 attachment -> attachment.put("Target", survey.docker().networkName(attachment)));
@@ -105,7 +105,7 @@ record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject sp
     }
 
     /// A pinned volume brings its task to its node by itself; all other files need a constraint.
-    private void place(List<ServicePlan> all, Survey survey, Findings findings) {
+    private void place(List<ServicePlan> all, MigrationSnapshot survey, Findings findings) {
         boolean isBound = false;
         for (JsonObject mount : container().trees("Mounts")) {
             String source = mount.text("Source");
@@ -143,17 +143,17 @@ record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject sp
         long nodes = all.stream()
                 .flatMap(plan -> plan.whereabouts.volumes().stream())
                 .filter(held -> held.name().equals(volume))
-                .map(Whereabouts.Held::node)
+                .map(TaskLocations.NodeVolume::node)
                 .distinct()
                 .count();
         return nodes > 1 || all.stream().anyMatch(plan -> !plan.service.isSingle() && plan.isHeld(volume));
     }
 
     /// The other services with one of its volumes. They have shared it in Docker, so they may in Panal.
-    List<String> sharers(Survey survey) {
-        List<String> volumes = Survey.volumesOf(service).toList();
+    List<String> sharers(MigrationSnapshot survey) {
+        List<String> volumes = MigrationSnapshot.volumesOf(service).toList();
         return survey.services().stream()
-                .filter(other -> Survey.volumesOf(other).anyMatch(volumes::contains))
+                .filter(other -> MigrationSnapshot.volumesOf(other).anyMatch(volumes::contains))
                 .map(DockerService::name)
                 .filter(name -> !name.equals(service.name()))
                 .toList();

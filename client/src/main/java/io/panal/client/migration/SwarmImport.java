@@ -13,15 +13,15 @@ public final class SwarmImport {
     private SwarmImport() {}
 
     /// @throws CommandFailure if something cannot move, after all the rest was copied
-    public static void run(Swarms swarms, boolean isDry) throws CommandFailure, IOException {
-        Survey survey = Survey.read(swarms);
+    public static void run(MigrationSwarms swarms, boolean isDry) throws CommandFailure, IOException {
+        MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         var findings = new Findings();
         survey.requireAllNodes(findings);
         List<ServicePlan> plans = ServicePlan.of(survey.services(), survey, findings);
         var checks = new ServiceChecks(survey, findings);
         plans.forEach(plan -> checks.check(plan, survey.docker().services().keySet()));
         List<DockerService> services = plans.stream().map(ServicePlan::service).toList();
-        Copies copies = Copies.plan(swarms, survey, _ -> true, findings);
+        ObjectCopier copies = ObjectCopier.plan(swarms, survey, _ -> true, findings);
         copies.planImages(services);
 
         print(swarms, "To copy:", table(copies.steps()));
@@ -62,13 +62,13 @@ public final class SwarmImport {
         swarms.say(isDry ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
     }
 
-    static void print(Swarms swarms, String title, Collection<String> lines) {
+    static void print(MigrationSwarms swarms, String title, Collection<String> lines) {
         if (!lines.isEmpty()) {
             swarms.say(Findings.section(title, lines) + "\n");
         }
     }
 
-    private static List<String> table(List<Copies.Step> steps) {
+    private static List<String> table(List<ObjectCopier.Step> steps) {
         int width =
                 steps.stream().mapToInt(step -> step.subject().length()).max().orElse(0) + 3;
         return steps.stream()
@@ -76,7 +76,7 @@ public final class SwarmImport {
                 .toList();
     }
 
-    private static List<String> moves(Swarms swarms, Survey survey, List<ServicePlan> plans) throws IOException {
+    private static List<String> moves(MigrationSwarms swarms, MigrationSnapshot survey, List<ServicePlan> plans) throws IOException {
         List<String> lines = new ArrayList<>();
         for (StackGroup group : survey.groups(service -> !survey.isMoved(service))) {
             lines.add("panal stack move " + String.join(" ", group.stacks()));
@@ -89,7 +89,7 @@ public final class SwarmImport {
                     .map(held -> "    carries " + held.subject())
                     .distinct()
                     .forEach(lines::add);
-            lines.addAll(new StackNeighbours(swarms, survey)
+            lines.addAll(new StackWorkloadSplitter(swarms, survey)
                     .readDocker(group.stacks(), Set.of())
                     .findLosses()
                     .describeAsLosses());

@@ -4,7 +4,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.ProgressState;
-import io.panal.client.progress.Reasons;
+import io.panal.client.progress.MissingTaskReasons;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class TaskWaits {
 
     /// @param counts how many tasks are enough, by the service's name
     /// @return why services do not run when the time is up; empty if all do
-    static List<String> awaitRunning(Swarms swarms, EngineClient engine, Map<String, Long> counts, Duration timeout)
+    static List<String> awaitRunning(MigrationSwarms swarms, EngineClient engine, Map<String, Long> counts, Duration timeout)
             throws CommandFailure, IOException {
         List<String> names = List.copyOf(counts.keySet());
         Duration began = swarms.session().elapsed();
@@ -79,7 +79,7 @@ final class TaskWaits {
             lacked = swarms.session().elapsed();
             if (swarms.hasPassed(began, timeout)) {
                 List<String> lines = new ArrayList<>();
-                var reasons = new Reasons(engine, swarms.session().now());
+                var reasons = new MissingTaskReasons(engine, swarms.session().now());
                 for (Map.Entry<JsonObject, ProgressState> state : states.entrySet()) {
                     lines.addAll(reasons.of(state.getKey(), state.getValue()));
                 }

@@ -29,12 +29,12 @@ record Workload(
     /// Describes a service of either swarm.
     ///
     /// @param volumes the copies of its volumes that move with it
-    static Workload ofService(DockerService service, Inventory swarm, List<Whereabouts.Held> volumes) {
+    static Workload ofService(DockerService service, Inventory swarm, List<TaskLocations.NodeVolume> volumes) {
         JsonObject spec = service.object().tree("Spec");
         JsonObject container = spec.tree("TaskTemplate.ContainerSpec");
         Set<String> resources =
                 describeNetworks(Inventory.attachments(spec).stream().map(swarm::networkName));
-        Survey.volumesOf(service).forEach(resources::add);
+        MigrationSnapshot.volumesOf(service).forEach(resources::add);
         volumes.forEach(held -> resources.add(describeVolume(held.dockerName(), held.node())));
         Map<String, String> labels = container.strings("Labels");
         labels.putAll(spec.strings("Labels"));

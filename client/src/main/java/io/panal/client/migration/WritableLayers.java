@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 ///
 /// An engine opens a container's files only while it has the container's volumes. So the files wait in a staging
 /// container of Panal, which has no volumes and never starts, while the volumes change sides.
-record WritableLayers(Swarms swarms) {
+record WritableLayers(MigrationSwarms swarms) {
     private static final int ADDED = 1;
     private static final int DELETED = 2;
     private static final int NAMED_PATHS_MAX = 5;

@@ -18,7 +18,7 @@ public final class Convergence {
 
     private final ClientSession session;
     private final EngineClient engine;
-    private final Display display;
+    private final ProgressDisplay display;
     private final String service;
     private @Nullable ServiceProgress progress;
     private @Nullable Duration convergedAt;
@@ -28,7 +28,7 @@ public final class Convergence {
     private String lastWord = "";
     private String waits = "";
 
-    private Convergence(ClientSession session, Display display, String service) throws CommandFailure {
+    private Convergence(ClientSession session, ProgressDisplay display, String service) throws CommandFailure {
         this.session = session;
         this.engine = session.engine();
         this.display = display;
@@ -38,9 +38,9 @@ public final class Convergence {
     /// @param service its id or name, for requests and messages
     /// @throws CommandFailure if the service's update was paused
     public static void await(ClientSession session, String service, boolean quiet) throws CommandFailure, IOException {
-        var display = new Display(session.out(), session.isTerminal(), quiet);
+        var display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
         var watched = new Convergence(session, display, service);
-        Watch.until(session, watched::look, watched::interrupted);
+        ProgressPoller.until(session, watched::look, watched::interrupted);
     }
 
     private void interrupted() {

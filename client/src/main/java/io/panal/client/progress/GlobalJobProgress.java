@@ -9,12 +9,12 @@ import java.util.stream.Stream;
 
 /// A global job: counts completed tasks on the nodes that existed when it began.
 final class GlobalJobProgress implements ServiceProgress {
-    private final Display display;
+    private final ProgressDisplay display;
     private final long iteration;
     private final Set<String> nodes = new TreeSet<>();
     private boolean started;
 
-    GlobalJobProgress(Display display, JsonObject service) {
+    GlobalJobProgress(ProgressDisplay display, JsonObject service) {
         this.display = display;
         this.iteration = service.number("JobStatus.JobIteration.Index");
     }
@@ -37,9 +37,9 @@ final class GlobalJobProgress implements ServiceProgress {
         int completed = 0;
         for (Map.Entry<String, JsonObject> entry : byNode(tasks).entrySet()) {
             if (nodes.size() <= MOST_BARS) {
-                States.show(display, entry.getKey(), entry.getValue(), true);
+                TaskStateRanks.show(display, entry.getKey(), entry.getValue(), true);
             }
-            completed += States.actual(entry.getValue()) == States.COMPLETE ? 1 : 0;
+            completed += TaskStateRanks.actual(entry.getValue()) == TaskStateRanks.COMPLETE ? 1 : 0;
         }
         overall(completed);
         return completed == nodes.size();
@@ -51,7 +51,7 @@ final class GlobalJobProgress implements ServiceProgress {
 
     private Map<String, JsonObject> byNode(List<JsonObject> tasks) {
         Stream<JsonObject> ours = tasks.stream().filter(task -> isOurs(task) && nodes.contains(task.text("NodeID")));
-        return States.chosen(ours, task -> task.text("NodeID"), States.BY_STATE);
+        return TaskStateRanks.chosen(ours, task -> task.text("NodeID"), TaskStateRanks.BY_STATE);
     }
 
     private void overall(int completed) {

@@ -8,17 +8,17 @@ import java.util.Set;
 
 /// A line for each node with a task.
 final class GlobalProgress implements ServiceProgress {
-    private final Display display;
+    private final ProgressDisplay display;
     private boolean started;
     private boolean done;
 
-    GlobalProgress(Display display) {
+    GlobalProgress(ProgressDisplay display) {
         this.display = display;
     }
 
     @Override
     public boolean update(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes, boolean rollback) {
-        Map<String, JsonObject> byNode = States.chosen(tasks.stream(), task -> task.text("NodeID"), States.BY_WISH);
+        Map<String, JsonObject> byNode = TaskStateRanks.chosen(tasks.stream(), task -> task.text("NodeID"), TaskStateRanks.BY_WISH);
         int nodes = byNode.size();
         if (!started) {
             if (nodes == 0) {
@@ -26,24 +26,24 @@ final class GlobalProgress implements ServiceProgress {
                 display.line("overall progress", "waiting for new tasks");
                 return false;
             }
-            States.overall(display, 0, nodes, rollback);
+            TaskStateRanks.overall(display, 0, nodes, rollback);
             started = true;
         }
         for (JsonObject task : byNode.values()) {
-            done &= States.actual(task) == States.RUNNING;
+            done &= TaskStateRanks.actual(task) == TaskStateRanks.RUNNING;
         }
         int running = 0;
         for (Map.Entry<String, JsonObject> entry : byNode.entrySet()) {
             if (!activeNodes.contains(entry.getKey())) {
                 continue;
             }
-            running += States.isRunning(entry.getValue()) ? 1 : 0;
+            running += TaskStateRanks.isRunning(entry.getValue()) ? 1 : 0;
             if (!done && nodes <= MOST_BARS) {
-                States.show(display, Text.shortId(entry.getKey()), entry.getValue(), false);
+                TaskStateRanks.show(display, Text.shortId(entry.getKey()), entry.getValue(), false);
             }
         }
         if (!done) {
-            States.overall(display, running, nodes, rollback);
+            TaskStateRanks.overall(display, running, nodes, rollback);
             done = running == nodes;
         }
         return running == nodes;

@@ -8,13 +8,13 @@ import java.util.stream.Stream;
 
 /// A replicated job: its completed and active tasks, and a line for each.
 final class JobProgress implements ServiceProgress {
-    private final Display display;
+    private final ProgressDisplay display;
     private final long iteration;
     private final long concurrent;
     private final long total;
     private boolean started;
 
-    JobProgress(Display display, JsonObject service) {
+    JobProgress(ProgressDisplay display, JsonObject service) {
         this.display = display;
         this.iteration = service.number("JobStatus.JobIteration.Index");
         this.concurrent = service.number("Spec.Mode.ReplicatedJob.MaxConcurrent");
@@ -35,10 +35,10 @@ final class JobProgress implements ServiceProgress {
         for (Map.Entry<Long, JsonObject> entry : bySlot(tasks).entrySet()) {
             JsonObject task = entry.getValue();
             if (total <= MOST_BARS) {
-                States.show(display, entry.getKey() + 1 + "/" + total, task, true);
+                TaskStateRanks.show(display, entry.getKey() + 1 + "/" + total, task, true);
             }
-            active += States.actual(task) < States.COMPLETE ? 1 : 0;
-            completed += States.actual(task) == States.COMPLETE ? 1 : 0;
+            active += TaskStateRanks.actual(task) < TaskStateRanks.COMPLETE ? 1 : 0;
+            completed += TaskStateRanks.actual(task) == TaskStateRanks.COMPLETE ? 1 : 0;
         }
         overall(active, completed);
         return completed == total;
@@ -47,7 +47,7 @@ final class JobProgress implements ServiceProgress {
     private Map<Long, JsonObject> bySlot(List<JsonObject> tasks) {
         Stream<JsonObject> ours = tasks.stream()
                 .filter(task -> task.has("JobIteration") && task.number("JobIteration.Index") == iteration);
-        return States.chosen(ours, task -> task.number("Slot"), States.BY_STATE);
+        return TaskStateRanks.chosen(ours, task -> task.number("Slot"), TaskStateRanks.BY_STATE);
     }
 
     private void overall(int active, int completed) {

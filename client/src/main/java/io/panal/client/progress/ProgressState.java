@@ -58,7 +58,7 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         String failure = paused(service);
         for (List<JsonObject> place : places.values()) {
             boolean runs = place.stream()
-                    .anyMatch(task -> States.isRunning(task) && activeNodes.contains(task.text("NodeID")));
+                    .anyMatch(task -> TaskStateRanks.isRunning(task) && activeNodes.contains(task.text("NodeID")));
             if (runs || isFinished(place)) {
                 running++;
             } else if (isDesired(place)) {
@@ -145,11 +145,11 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         List<List<JsonObject>> lacking = new ArrayList<>();
         String failure = "";
         for (List<JsonObject> place : places.values()) {
-            if (place.stream().anyMatch(task -> States.actual(task) == States.COMPLETE)) {
+            if (place.stream().anyMatch(task -> TaskStateRanks.actual(task) == TaskStateRanks.COMPLETE)) {
                 completed++;
             } else {
                 lacking.add(place);
-                boolean isOver = place.stream().allMatch(task -> States.actual(task) > States.COMPLETE);
+                boolean isOver = place.stream().allMatch(task -> TaskStateRanks.actual(task) > TaskStateRanks.COMPLETE);
                 failure = isOver ? "a task failed, and its restart policy allows no other" : failure;
             }
         }
@@ -160,7 +160,7 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
     private static Map<String, List<JsonObject>> places(List<JsonObject> tasks, boolean isGlobal) {
         Map<String, List<JsonObject>> places = new TreeMap<>();
         for (JsonObject task : tasks) {
-            if (States.isKnown(task)) {
+            if (TaskStateRanks.isKnown(task)) {
                 String place = isGlobal ? task.text("NodeID") : "%09d".formatted(task.number("Slot"));
                 places.computeIfAbsent(place, _ -> new ArrayList<>()).add(task);
             }
@@ -174,22 +174,22 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
     /// once after their setup, and a service with a condition or delay of its own repeats on purpose.
     private static boolean keepsCompleting(JsonObject service, List<JsonObject> place) {
         List<JsonObject> ended = place.stream()
-                .filter(task -> States.actual(task) > States.RUNNING)
+                .filter(task -> TaskStateRanks.actual(task) > TaskStateRanks.RUNNING)
                 .limit(2)
                 .toList();
         return service.tree("Spec.TaskTemplate.RestartPolicy").map().isEmpty()
                 && ended.size() == 2
-                && ended.stream().allMatch(task -> States.actual(task) == States.COMPLETE);
+                && ended.stream().allMatch(task -> TaskStateRanks.actual(task) == TaskStateRanks.COMPLETE);
     }
 
     /// Whether one of the tasks should run.
     private static boolean isDesired(List<JsonObject> place) {
-        return place.stream().anyMatch(task -> States.desired(task) <= States.RUNNING);
+        return place.stream().anyMatch(task -> TaskStateRanks.desired(task) <= TaskStateRanks.RUNNING);
     }
 
     /// Whether the last task completed and will not be replaced.
     private static boolean isFinished(List<JsonObject> place) {
-        return !isDesired(place) && States.actual(place.getFirst()) == States.COMPLETE;
+        return !isDesired(place) && TaskStateRanks.actual(place.getFirst()) == TaskStateRanks.COMPLETE;
     }
 
     private static boolean hasFailed(List<JsonObject> place) {

@@ -9,12 +9,12 @@ import java.util.stream.Stream;
 
 /// A line for each slot. Slots are numbered without gaps, in the order in which they appeared.
 final class ReplicatedProgress implements ServiceProgress {
-    private final Display display;
+    private final ProgressDisplay display;
     private final Map<Long, Integer> lines = new HashMap<>();
     private boolean started;
     private boolean done;
 
-    ReplicatedProgress(Display display) {
+    ReplicatedProgress(ProgressDisplay display) {
         this.display = display;
     }
 
@@ -23,27 +23,27 @@ final class ReplicatedProgress implements ServiceProgress {
         long replicas = service.number("Spec.Mode.Replicated.Replicas");
         if (!started) {
             started = true;
-            States.overall(display, 0, replicas, rollback);
+            TaskStateRanks.overall(display, 0, replicas, rollback);
             for (long i = 1; i <= replicas && replicas <= MOST_BARS; i++) {
                 display.line(i + "/" + replicas, " ");
             }
         }
         Map<Long, JsonObject> bySlot = bySlot(tasks, activeNodes);
         for (JsonObject task : bySlot.values()) {
-            done &= States.actual(task) == States.RUNNING;
+            done &= TaskStateRanks.actual(task) == TaskStateRanks.RUNNING;
         }
         int running = 0;
         for (Map.Entry<Long, JsonObject> entry : bySlot.entrySet()) {
             Integer known = lines.get(entry.getKey());
             int line = known == null ? lines.size() + 1 : known;
             lines.put(entry.getKey(), line);
-            running += States.isRunning(entry.getValue()) ? 1 : 0;
+            running += TaskStateRanks.isRunning(entry.getValue()) ? 1 : 0;
             if (!done && replicas <= MOST_BARS && line <= replicas) {
-                States.show(display, line + "/" + replicas, entry.getValue(), false);
+                TaskStateRanks.show(display, line + "/" + replicas, entry.getValue(), false);
             }
         }
         if (!done) {
-            States.overall(display, running, replicas, rollback);
+            TaskStateRanks.overall(display, running, replicas, rollback);
             done = running == replicas;
         }
         return running == replicas;
@@ -52,6 +52,6 @@ final class ReplicatedProgress implements ServiceProgress {
     private static Map<Long, JsonObject> bySlot(List<JsonObject> tasks, Set<String> activeNodes) {
         Stream<JsonObject> reachable = tasks.stream()
                 .filter(task -> task.text("NodeID").isEmpty() || activeNodes.contains(task.text("NodeID")));
-        return States.chosen(reachable, task -> task.number("Slot"), States.BY_WISH);
+        return TaskStateRanks.chosen(reachable, task -> task.number("Slot"), TaskStateRanks.BY_WISH);
     }
 }

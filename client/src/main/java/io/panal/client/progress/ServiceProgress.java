@@ -15,7 +15,7 @@ sealed interface ServiceProgress permits ReplicatedProgress, GlobalProgress, Job
     /// @return whether all tasks are in their wanted state
     boolean update(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes, boolean rollback);
 
-    static ServiceProgress of(JsonObject service, Display display) throws CommandFailure {
+    static ServiceProgress of(JsonObject service, ProgressDisplay display) throws CommandFailure {
         JsonObject mode = service.tree("Spec.Mode");
         if (mode.has("Replicated")) {
             return new ReplicatedProgress(display);

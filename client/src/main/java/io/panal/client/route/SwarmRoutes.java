@@ -25,7 +25,7 @@ public final class SwarmRoutes {
     /// @param routes objects of [io.panal.core.route.RouteStatus], with `ClosedPort` if a task does not listen,
     ///     and with their [io.panal.core.health.TrafficStatus] as `Traffic`
     /// @param nodes the nodes that do not serve the routes, with `Hostname` and `Problem`
-    public record Survey(List<JsonObject> routes, List<JsonObject> nodes) {
+    public record StatusReport(List<JsonObject> routes, List<JsonObject> nodes) {
         /// A sentence for each of the nodes.
         public List<String> nodeProblems() {
             return nodes.stream().flatMap(node -> problem(node).stream()).toList();
@@ -33,11 +33,11 @@ public final class SwarmRoutes {
     }
 
     /// Asks every node if there are routes; a silent one takes 5 s. Docker's daemon has none.
-    public static Survey survey(EngineClient engine) throws IOException {
+    public static StatusReport survey(EngineClient engine) throws IOException {
         return survey(engine, list(engine));
     }
 
-    public static Survey survey(EngineClient engine, List<JsonObject> routes) throws IOException {
+    public static StatusReport survey(EngineClient engine, List<JsonObject> routes) throws IOException {
         List<JsonObject> nodes = routes.isEmpty() ? List.of() : engine.list(Operation.ROUTE_PROXIES);
         Map<String, String> closed = new HashMap<>();
         for (JsonObject node : nodes) {
@@ -48,7 +48,7 @@ public final class SwarmRoutes {
         routes.forEach(route -> route.put(
                 "Traffic",
                 traffic.getOrDefault(route.text("Name"), JsonObject.empty()).map()));
-        return new Survey(
+        return new StatusReport(
                 routes, nodes.stream().filter(node -> problem(node).isPresent()).toList());
     }
 

@@ -52,11 +52,11 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
         }
         running.services().forEach(service -> addNotes(service.tree("Spec"), notes));
         String text = "# panal stack deploy -f FILE " + stack + "\n" + Yaml.of(running.project(engine, true));
-        TypedFile.Planned planned = new TypedFile(stack, text, "").plan(running);
+        EditedComposeFile.PlanResult planned = new EditedComposeFile(stack, text, "").plan(running);
         List<String> differences = planned.plan().isPresent()
                 ? running.differences(
                         session.requests(), TargetStack.of(planned.plan().get()))
-                : planned.problems().stream().map(TypedFile.Note::text).toList();
+                : planned.problems().stream().map(EditedComposeFile.Note::text).toList();
         return new ExportedStack(text, planned.plan(), differences, notes);
     }
 

@@ -1,7 +1,7 @@
 package io.panal.client.stack;
 
 import io.panal.client.deploy.ImagePinning;
-import io.panal.client.deploy.KeptFile;
+import io.panal.client.deploy.StoredComposeFile;
 import io.panal.client.deploy.Rollout;
 import io.panal.client.deploy.RunningStack;
 import io.panal.client.deploy.StackDeployment;
@@ -9,7 +9,7 @@ import io.panal.client.deploy.TargetStack;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
-import io.panal.client.stack.TypedFile.Note;
+import io.panal.client.stack.EditedComposeFile.Note;
 import io.panal.compose.stack.StackPlan;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public record StackEditing(ClientSession session) {
 
     /// @param prune whether to remove what the file no longer has
     /// @param pull whether to look for newer images under unchanged names
-    public record Change(TypedFile file, boolean prune, boolean pull) {}
+    public record Change(EditedComposeFile file, boolean prune, boolean pull) {}
 
     /// @param problems why it cannot be deployed
     /// @param difference the difference as `stack diff` prints it
@@ -42,12 +42,12 @@ public record StackEditing(ClientSession session) {
             List<Note> problems, List<Note> warnings, String difference, List<String> kept, String revision) {}
 
     /// A change whose file the swarm keeps.
-    public record Accepted(StackPlan plan, Change change) {}
+    public record AcceptedChange(StackPlan plan, Change change) {}
 
     public Source source(String stack) throws CommandFailure, IOException {
         RunningStack running = RunningStack.read(session.engine(), stack);
         if (running.file().isPresent()) {
-            KeptFile kept = running.file().get();
+            StoredComposeFile kept = running.file().get();
             return new Source("kept", kept.text(), kept.variables(), running.revision());
         }
         return running.services().isEmpty() ? new Source("none", "", "", "") : written(running);
@@ -65,14 +65,14 @@ public record StackEditing(ClientSession session) {
 
     public Review review(Change change) throws CommandFailure, IOException {
         RunningStack running = RunningStack.read(session.engine(), change.file().stack());
-        TypedFile.Planned planned = change.file().plan(running);
+        EditedComposeFile.PlanResult planned = change.file().plan(running);
         if (planned.plan().isEmpty()) {
             return new Review(planned.problems(), planned.warnings(), "", List.of(), running.revision());
         }
         List<Note> warnings = new ArrayList<>(planned.warnings());
-        StackDeployment.Prospect prospect =
+        StackDeployment.DryRunResult prospect =
                 deployment(planned.plan().get(), change).prospect();
-        List<Note> problems = new ArrayList<>(TypedFile.notes(prospect.missing()));
+        List<Note> problems = new ArrayList<>(EditedComposeFile.notes(prospect.missing()));
         prospect.refusals().forEach(refusal -> problems.add(new Note(0, refusal)));
         if (!problems.isEmpty()) {
             return new Review(problems, warnings, "", List.of(), running.revision());
@@ -89,33 +89,33 @@ public record StackEditing(ClientSession session) {
     /// @param revision the revision of the [Review] which the user has seen
     /// @return empty if somebody has changed the stack since
     /// @throws CommandFailure if the file cannot be deployed
-    public Optional<Accepted> accept(Change change, String revision) throws CommandFailure, IOException {
-        TypedFile file = change.file();
+    public Optional<AcceptedChange> accept(Change change, String revision) throws CommandFailure, IOException {
+        EditedComposeFile file = change.file();
         RunningStack running = RunningStack.read(session.engine(), file.stack());
         if (!running.revision().equals(revision)) {
             return Optional.empty();
         }
-        TypedFile.Planned planned = file.plan(running);
+        EditedComposeFile.PlanResult planned = file.plan(running);
         if (planned.plan().isEmpty()) {
             throw CommandFailure.because(
                     planned.problems().stream().map(Note::text).collect(Collectors.joining("\n")));
         }
-        long number = running.file().map(KeptFile::number).orElse(0L) + 1;
-        var kept = new KeptFile(number, file.text(), planned.keptVariables(), "");
+        long number = running.file().map(StoredComposeFile::number).orElse(0L) + 1;
+        var kept = new StoredComposeFile(number, file.text(), planned.keptVariables(), "");
         return kept.store(session.engine(), file.stack())
-                ? planned.plan().map(plan -> new Accepted(plan, change))
+                ? planned.plan().map(plan -> new AcceptedChange(plan, change))
                 : Optional.empty();
     }
 
     /// @return names of the services that were created or updated
-    public Set<String> apply(Accepted accepted) throws CommandFailure, IOException {
+    public Set<String> apply(AcceptedChange accepted) throws CommandFailure, IOException {
         return deployment(accepted.plan(), accepted.change()).run();
     }
 
     /// Returns when all tasks run.
     ///
     /// @throws CommandFailure with the reason of each task that does not
-    public void await(Accepted accepted, Set<String> changed) throws CommandFailure, IOException, InterruptedException {
+    public void await(AcceptedChange accepted, Set<String> changed) throws CommandFailure, IOException, InterruptedException {
         Rollout.follow(session, accepted.plan().name(), changed, TIMEOUT);
     }
 

@@ -20,18 +20,18 @@ public final class DockerVolumes {
     /// @param containers Docker's containers outside services, each with its node's `Hostname`
     /// @param guests Panal's containers outside services, once for each overlay, with their node's `Hostname`
     public record Listing(
-            List<Found> volumes,
-            List<Silent> silent,
+            List<ListedVolume> volumes,
+            List<FailedNode> silent,
             List<String> withoutDocker,
             List<JsonObject> containers,
             List<JsonObject> guests) {}
 
     /// A node whose volumes are unknown.
-    public record Silent(String nodeId, String hostname, String reason) {}
+    public record FailedNode(String nodeId, String hostname, String reason) {}
 
     /// @param nodeId empty, as the host name is, if the daemon is no manager and lists only its server
     /// @param obstacle why it could not be carried even if nothing used it; empty if it could
-    public record Found(String nodeId, String hostname, String name, State state, String obstacle, List<User> users) {
+    public record ListedVolume(String nodeId, String hostname, String name, State state, String obstacle, List<User> users) {
         public boolean isAnonymous() {
             return name.matches("[0-9a-f]{64}");
         }
@@ -68,7 +68,7 @@ public final class DockerVolumes {
                         .toList(),
                 nodes.stream()
                         .filter(node -> !node.text("Error").isEmpty())
-                        .map(node -> new Silent(node.text("NodeID"), node.text("Hostname"), node.text("Error")))
+                        .map(node -> new FailedNode(node.text("NodeID"), node.text("Hostname"), node.text("Error")))
                         .toList(),
                 nodes.stream()
                         .filter(node -> node.text("Error").isEmpty() && !node.isTrue("KnowsUsers"))
@@ -84,8 +84,8 @@ public final class DockerVolumes {
                 .toList();
     }
 
-    private static Found found(JsonObject node, JsonObject volume) {
-        return new Found(
+    private static ListedVolume found(JsonObject node, JsonObject volume) {
+        return new ListedVolume(
                 node.text("NodeID"),
                 node.text("Hostname"),
                 volume.text("Name"),
@@ -107,7 +107,7 @@ public final class DockerVolumes {
     public static List<Outcome> carry(EngineClient engine, List<Carry> carries) throws IOException {
         try (var requests = new ParallelRequests(engine, CONNECTIONS)) {
             return requests.all(carries.stream()
-                    .<ParallelRequests.Work<Outcome>>map(carry -> connection -> send(connection, carry))
+                    .<ParallelRequests.EngineCall<Outcome>>map(carry -> connection -> send(connection, carry))
                     .toList());
         }
     }

@@ -3,7 +3,7 @@ package io.panal.client.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.client.json.JsonObject;
-import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.client.volume.DockerVolumes.ListedVolume;
 import io.panal.client.volume.DockerVolumes.Listing;
 import io.panal.client.volume.DockerVolumes.State;
 import io.panal.client.volume.DockerVolumes.User;
@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 class ServicePlanTest {
     private final JsonObject service = JsonObject.empty().put("ID", "db");
     private final List<JsonObject> tasks = new ArrayList<>();
-    private final List<Found> volumes = new ArrayList<>();
+    private final List<ListedVolume> volumes = new ArrayList<>();
     private final List<String> withoutDocker = new ArrayList<>();
 
     private void volume(String node, String name, User... users) {
-        volumes.add(new Found(node, node, name, State.FILLED, "", List.of(users)));
+        volumes.add(new ListedVolume(node, node, name, State.FILLED, "", List.of(users)));
     }
 
     private User task(long slot, String node, String state) {
@@ -57,7 +57,7 @@ class ServicePlanTest {
         service.make("Spec.TaskTemplate.ContainerSpec")
                 .put("Mounts", List.of(Map.of("Type", "volume", "Source", source, "Target", "/data")));
         var listing = new Listing(volumes, List.of(), withoutDocker, List.of(), List.of());
-        var survey = new Survey(swarm(Map.of("db", service)), swarm(Map.of()), listing);
+        var survey = new MigrationSnapshot(swarm(Map.of("db", service)), swarm(Map.of()), listing);
         var findings = new Findings();
         List<String> carried = new ArrayList<>();
         for (ServicePlan plan : ServicePlan.of(survey.services(), survey, findings)) {
@@ -86,7 +86,7 @@ class ServicePlanTest {
                 Map.of(),
                 Map.of(),
                 Map.of());
-        var survey = new Survey(
+        var survey = new MigrationSnapshot(
                 swarm(Map.of("edge", service)),
                 panal,
                 new Listing(volumes, List.of(), List.of(), List.of(), List.of()));

@@ -18,7 +18,7 @@ final class DockerServices {
     private DockerServices() {}
 
     /// Rewrites the numbers that become texts. It must run before variables are replaced, whose values stay.
-    static Mapping rewriteNumbers(Mapping project, Surroundings surroundings) {
+    static Mapping rewriteNumbers(Mapping project, ReadContext surroundings) {
         Mapping result = project;
         if (surroundings.follows(DockerRule.NUMBERS)) {
             for (String path : FREE_VALUES) {
@@ -33,7 +33,7 @@ final class DockerServices {
         return result;
     }
 
-    static Tree dropComments(Tree project, Surroundings surroundings) {
+    static Tree dropComments(Tree project, ReadContext surroundings) {
         if (!surroundings.follows(DockerRule.COMMAND_COMMENTS) || !(project instanceof Mapping mapping)) {
             return project;
         }
@@ -42,7 +42,7 @@ final class DockerServices {
     }
 
     /// Removes `network_mode` from all services, so that they stay on the stack's networks.
-    static Mapping dropNetworkModes(Mapping project, Surroundings surroundings) {
+    static Mapping dropNetworkModes(Mapping project, ReadContext surroundings) {
         Mapping services = project.below("services");
         if (!surroundings.follows(DockerRule.NO_NETWORK_MODE)
                 || services.entries().isEmpty()) {
@@ -54,7 +54,7 @@ final class DockerServices {
         return project.plus("services", new Mapping(services.place(), entries));
     }
 
-    static Mapping fillEmptyVariables(Mapping project, Surroundings surroundings) {
+    static Mapping fillEmptyVariables(Mapping project, ReadContext surroundings) {
         if (!surroundings.follows(DockerRule.EMPTY_VARIABLES)) {
             return project;
         }
@@ -72,7 +72,7 @@ final class DockerServices {
             for (String key : List.of("ports", "secrets", "configs")) {
                 if (!earlier.below("services").below(name).items(key).isEmpty()) {
                     Mapping service = result.below("services").below(name);
-                    var identity = new KeyShape.Joining.ByKeys(List.of("published", "source"));
+                    var identity = new KeyShape.MergeRule.ByKeys(List.of("published", "source"));
                     var kept = new Sequence(service.place(), TreeOverlay.unique(identity, service.items(key)));
                     result = result.plus("services", result.below("services").plus(name, service.plus(key, kept)));
                 }

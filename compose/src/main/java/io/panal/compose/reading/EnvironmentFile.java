@@ -17,7 +17,7 @@ final class EnvironmentFile {
     private final String file;
     private final String text;
     private final Function<String, Optional<String>> outside;
-    private final Findings findings;
+    private final Diagnostics findings;
     private final SequencedMap<String, String> variables = new LinkedHashMap<>();
     private Optional<Consumer<String>> decryptedValues = Optional.empty();
     private int at;
@@ -25,7 +25,7 @@ final class EnvironmentFile {
     private long length;
 
     /// @param outside the variables of the environment, which override those in the file
-    EnvironmentFile(String file, String text, Function<String, Optional<String>> outside, Findings findings) {
+    EnvironmentFile(String file, String text, Function<String, Optional<String>> outside, Diagnostics findings) {
         this.file = file;
         this.text = text.replace("\r\n", "\n");
         this.outside = outside;
@@ -162,7 +162,7 @@ final class EnvironmentFile {
             public void isMissing(String name) {
                 findings.remark(
                         new Place(file, line, 1),
-                        Trail.of(),
+                        KeyPath.of(),
                         decryptedValues.isPresent()
                                 ? "a `$` names a variable that is not set and counts as empty: put the value in single quotes"
                                 : "the variable `%s` is not set; it counts as empty".formatted(name));
@@ -170,7 +170,7 @@ final class EnvironmentFile {
         };
         return switch (Variables.replaced(value, source)) {
             case Variables.Outcome.Text(String replaced) -> replaced;
-            case Variables.Outcome.Wrong(String reason) -> {
+            case Variables.Outcome.Invalid(String reason) -> {
                 problem(reason);
                 yield "";
             }
@@ -209,7 +209,7 @@ final class EnvironmentFile {
     private void problem(String message) {
         findings.problem(
                 new Place(file, line, 1),
-                Trail.of(),
+                KeyPath.of(),
                 decryptedValues.isPresent()
                         ? "this line is not valid after decryption: write it as NAME='value'"
                         : message);

@@ -6,30 +6,30 @@ public interface FileSource {
     int LONGEST_BYTES = 16 << 20;
 
     /// @param path absolute, or `-` for the standard input
-    /// @param atMostBytes if the file is longer, the result is [Found.TooLong]
-    Found read(String path, int atMostBytes);
+    /// @param atMostBytes if the file is longer, the result is [Result.TooLong]
+    Result read(String path, int atMostBytes);
 
     /// Decrypts what sops has encrypted. A server must not: it would lend its keys to whoever sends a file.
     ///
-    /// @return [Found.Content] or [Found.Unreadable]
-    default Found decrypt(byte[] content, SopsFormat format) {
-        return new Found.Unreadable("only `panal stack deploy` decrypts, with the keys of its user");
+    /// @return [Result.Content] or [Result.Unreadable]
+    default Result decrypt(byte[] content, SopsFormat format) {
+        return new Result.Unreadable("only `panal stack deploy` decrypts, with the keys of its user");
     }
 
     /// Is told the value of each variable of a decrypted file, also if the project is then refused.
     default void noteDecrypted(String value) {}
 
     /// The result of reading a file.
-    sealed interface Found {
+    sealed interface Result {
         /// @param bytes the whole file; must not be changed
         @SuppressWarnings("ArrayRecordComponent")
-        record Content(byte[] bytes) implements Found {}
+        record Content(byte[] bytes) implements Result {}
 
-        record Missing() implements Found {}
+        record Missing() implements Result {}
 
-        record TooLong(long bytes) implements Found {}
+        record TooLong(long bytes) implements Result {}
 
         /// @param reason the reason for the user, such as `is a directory` or `permission denied`
-        record Unreadable(String reason) implements Found {}
+        record Unreadable(String reason) implements Result {}
     }
 }

@@ -17,20 +17,20 @@ import java.util.SequencedMap;
 ///
 /// It runs after all files are merged, because a later file may add keys that an earlier one lacks.
 final class Normalization {
-    private final Surroundings surroundings;
-    private final Findings findings;
+    private final ReadContext surroundings;
+    private final Diagnostics findings;
     private long values;
 
-    Normalization(Surroundings surroundings, Findings findings) {
+    Normalization(ReadContext surroundings, Diagnostics findings) {
         this.surroundings = surroundings;
         this.findings = findings;
     }
 
-    Tree of(KeyShape shape, Tree tree, Trail trail) {
+    Tree of(KeyShape shape, Tree tree, KeyPath trail) {
         if (++values > YamlDocuments.MOST_VALUES) {
             findings.problem(
                     new Place(tree.place().file(), 1, 1),
-                    Trail.of(),
+                    KeyPath.of(),
                     "there are more than %,d values, including extended services".formatted(YamlDocuments.MOST_VALUES));
             return tree;
         }
@@ -38,11 +38,11 @@ final class Normalization {
             case KeyShape.Section section when tree instanceof Mapping mapping -> section(section, mapping, trail);
             case KeyShape.Names(KeyShape value) when tree instanceof Mapping mapping -> names(value, mapping, trail);
             case KeyShape.Section _, KeyShape.Names _ -> tree;
-            case KeyShape.Value _, KeyShape.Items _, KeyShape.Anything _, KeyShape.Shortened _ -> tree;
+            case KeyShape.Value _, KeyShape.Items _, KeyShape.Anything _, KeyShape.WithShortForm _ -> tree;
         };
     }
 
-    private Tree names(KeyShape value, Mapping mapping, Trail trail) {
+    private Tree names(KeyShape value, Mapping mapping, KeyPath trail) {
         if (value.longForm() instanceof KeyShape.Value(ValueKind kind, List<String> _)) {
             values += mapping.entries().size();
             return kind == ValueKind.VARIABLE ? variables(mapping) : mapping;
@@ -69,7 +69,7 @@ final class Normalization {
         return new Mapping(mapping.place(), known);
     }
 
-    private Tree section(KeyShape.Section section, Mapping mapping, Trail trail) {
+    private Tree section(KeyShape.Section section, Mapping mapping, KeyPath trail) {
         SequencedMap<String, Mapping.Entry> complete = new LinkedHashMap<>();
         for (var entry : mapping.entries().entrySet()) {
             Tree value = entry.getValue().value();
@@ -97,7 +97,7 @@ final class Normalization {
                 && (scalar.isNull() || (isText && scalar.text().isEmpty()));
     }
 
-    private Optional<Mapping.Entry> missing(SpecificationKey key, Mapping mapping, Trail trail) {
+    private Optional<Mapping.Entry> missing(SpecificationKey key, Mapping mapping, KeyPath trail) {
         if (key.isRequired()) {
             findings.problem(mapping.place(), trail, "lacks the key `%s`".formatted(key.name()));
         }

@@ -20,21 +20,21 @@ public final class Projects {
             List.of("name", "services", "jobs", "networks", "volumes", "configs", "secrets", "models");
 
     private final Request request;
-    private final Findings findings = new Findings();
-    private final Texts texts;
-    private final Growth growth;
+    private final Diagnostics findings = new Diagnostics();
+    private final TextFileReader texts;
+    private final ProjectSizeBudget growth;
 
     private Projects(Request request, FileSource files, long largest) {
-        this.growth = new Growth(largest, findings);
+        this.growth = new ProjectSizeBudget(largest, findings);
         this.request = request;
-        this.texts = new Texts(files, findings);
+        this.texts = new TextFileReader(files, findings);
     }
 
     /// The first document of a YAML file that is no compose file.
     ///
     /// @throws IllegalArgumentException with the first problem and its position
     public static Mapping yaml(String file, String text) {
-        var findings = new Findings();
+        var findings = new Diagnostics();
         List<Document> documents = YamlDocuments.of(file, text, findings);
         if (findings.hasProblems()) {
             throw new IllegalArgumentException(findings.problems().getFirst().toString());
@@ -63,11 +63,11 @@ public final class Projects {
     /// Returns the paths of the keys whose values differ between two projects, without the user's `x-` sections.
     public static List<String> differingKeys(Mapping one, Mapping other) {
         List<String> paths = new ArrayList<>();
-        ORDER.forEach(section -> addDifferingKeys(one.below(section), other.below(section), Trail.of(section), paths));
+        ORDER.forEach(section -> addDifferingKeys(one.below(section), other.below(section), KeyPath.of(section), paths));
         return paths;
     }
 
-    private static void addDifferingKeys(Mapping one, Mapping other, Trail trail, List<String> paths) {
+    private static void addDifferingKeys(Mapping one, Mapping other, KeyPath trail, List<String> paths) {
         var keys = new TreeSet<>(one.entries().keySet());
         keys.addAll(other.entries().keySet());
         for (String key : keys) {
@@ -82,15 +82,15 @@ public final class Projects {
     }
 
     private Optional<ReadResult> read() {
-        Selection selection = Selection.of(request, texts, findings);
+        FileSelection selection = FileSelection.of(request, texts, findings);
         if (findings.hasProblems()) {
             return Optional.empty();
         }
-        Surroundings surroundings = selection.surroundings();
+        ReadContext surroundings = selection.surroundings();
         Profiles profiles = new Profiles(profiles(surroundings));
-        Models models = new Models(texts, findings, growth, new ServiceFiles(texts, findings, growth, profiles));
+        ProjectLoader models = new ProjectLoader(texts, findings, growth, new ServiceFiles(texts, findings, growth, profiles));
         String name = name(selection, models);
-        Surroundings named = surroundings.named(NAME, name);
+        ReadContext named = surroundings.named(NAME, name);
         Place start = new Place(selection.files().getFirst(), 1, 1);
         Mapping model = models.read(selection.files(), named, start, List.of());
         if (findings.hasProblems() || !growth.admits(model)) {
@@ -98,8 +98,8 @@ public final class Projects {
         }
         Mapping project = ordered(new ImpliedParts(name).written(profiles.applied(model)), Scalar.quoted(start, name));
         new ReferenceChecks(project, model, findings).check();
-        project = new Circles(project, findings).resolve();
-        new Contradictions(project, findings).check();
+        project = new DependencyCycleCheck(project, findings).resolve();
+        new ConsistencyChecks(project, findings).check();
         SequencedMap<String, String> environment =
                 named.extendedBy(models.includedVariables()).environment();
         countContents(project.below("configs"), environment);
@@ -117,7 +117,7 @@ public final class Projects {
         }
     }
 
-    private List<String> profiles(Surroundings surroundings) {
+    private List<String> profiles(ReadContext surroundings) {
         List<String> profiles = new ArrayList<>(request.profiles());
         surroundings
                 .variable("COMPOSE_PROFILES")
@@ -128,8 +128,8 @@ public final class Projects {
 
     /// Uses the name from the user, otherwise `COMPOSE_PROJECT_NAME`, otherwise the last `name` in the files,
     /// otherwise the name of their directory.
-    private String name(Selection selection, Models models) {
-        Surroundings surroundings = selection.surroundings();
+    private String name(FileSelection selection, ProjectLoader models) {
+        ReadContext surroundings = selection.surroundings();
         String directory = surroundings.directory();
         String name = request.name()
                 .or(() -> surroundings.variable(NAME).filter(each -> !each.isEmpty()))
@@ -138,7 +138,7 @@ public final class Projects {
         if (!name.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
             findings.problem(
                     new Place(selection.files().getFirst(), 1, 1),
-                    Trail.of("name"),
+                    KeyPath.of("name"),
                     "`%s` is not a valid project name, which consists of letters from a to z, digits, `_` and `-`"
                             .formatted(name));
         }
@@ -150,12 +150,12 @@ public final class Projects {
         return text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "").replaceFirst("^[_-]+", "");
     }
 
-    private Optional<String> nameInFiles(Selection selection, Models models) {
-        Substitution substitution = new Substitution(selection.surroundings(), new Findings());
+    private Optional<String> nameInFiles(FileSelection selection, ProjectLoader models) {
+        Substitution substitution = new Substitution(selection.surroundings(), new Diagnostics());
         List<Tree> names = new ArrayList<>();
         for (String file : selection.files()) {
-            for (Document document : models.written(file, new Place(file, 1, 1), Trail.of())) {
-                document.tree().at("name").ifPresent(name -> names.add(substitution.replaced(name, Trail.of("name"))));
+            for (Document document : models.written(file, new Place(file, 1, 1), KeyPath.of())) {
+                document.tree().at("name").ifPresent(name -> names.add(substitution.replaced(name, KeyPath.of("name"))));
             }
         }
         return names.isEmpty() || !(names.getLast() instanceof Scalar name) || name.isNull()

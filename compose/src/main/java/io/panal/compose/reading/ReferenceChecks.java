@@ -14,10 +14,10 @@ import java.util.SequencedMap;
 final class ReferenceChecks {
     private final Mapping project;
     private final Mapping everything;
-    private final Findings findings;
+    private final Diagnostics findings;
 
     /// @param everything the project including the services whose profiles are not selected
-    ReferenceChecks(Mapping project, Mapping everything, Findings findings) {
+    ReferenceChecks(Mapping project, Mapping everything, Diagnostics findings) {
         this.project = project;
         this.everything = everything;
         this.findings = findings;
@@ -26,22 +26,22 @@ final class ReferenceChecks {
     void check() {
         project.below("services").entries().forEach((name, entry) -> {
             if (entry.value() instanceof Mapping service) {
-                service(service, Trail.of("services", name));
-                checkDependencies(service, Trail.of("services", name));
+                service(service, KeyPath.of("services", name));
+                checkDependencies(service, KeyPath.of("services", name));
             }
         });
         // A job may wait for another job. A service cannot, because it is unknown when the job runs.
         project.below("jobs").entries().forEach((name, entry) -> {
             if (entry.value() instanceof Mapping job) {
-                service(job, Trail.of("jobs", name));
-                checkDependencies(withoutJobs(job), Trail.of("jobs", name));
+                service(job, KeyPath.of("jobs", name));
+                checkDependencies(withoutJobs(job), KeyPath.of("jobs", name));
             }
         });
     }
 
     /// Checks `depends_on`. Docker's swarm deploys a plain dependency on a service outside the file, so the plan
     /// only warns of that.
-    private void checkDependencies(Mapping service, Trail trail) {
+    private void checkDependencies(Mapping service, KeyPath trail) {
         Mapping dependencies = service.below("depends_on");
         dependencies.entries().forEach((name, entry) -> {
             boolean isOutside = everything.below("services").at(name).isEmpty()
@@ -60,7 +60,7 @@ final class ReferenceChecks {
         return Mapping.of("depends_on", new Mapping(job.place(), others));
     }
 
-    private void service(Mapping service, Trail trail) {
+    private void service(Mapping service, KeyPath trail) {
         named(service, "networks", "networks", trail);
         named(service, "models", "models", trail);
         for (String kind : List.of("configs", "secrets", "volumes")) {
@@ -69,7 +69,7 @@ final class ReferenceChecks {
         sources(service, "mounts", "volumes", trail);
     }
 
-    private void named(Mapping service, String key, String kind, Trail trail) {
+    private void named(Mapping service, String key, String kind, KeyPath trail) {
         service.below(key)
                 .entries()
                 .forEach((name, entry) ->
@@ -77,7 +77,7 @@ final class ReferenceChecks {
     }
 
     /// The source of a mount is a name in the project only if the mount's type is `volume`.
-    private void sources(Mapping service, String key, String kind, Trail trail) {
+    private void sources(Mapping service, String key, String kind, KeyPath trail) {
         List<Tree> items = service.items(key);
         for (int i = 0; i < items.size(); i++) {
             if (items.get(i) instanceof Mapping item
@@ -92,7 +92,7 @@ final class ReferenceChecks {
         }
     }
 
-    private void exists(String name, String kind, Place place, Trail trail) {
+    private void exists(String name, String kind, Place place, KeyPath trail) {
         Mapping objects = project.below(kind);
         if (objects.at(name).isPresent()) {
             return;

@@ -11,12 +11,12 @@ import java.util.SequencedMap;
 
 /// Adds the content of a service's `env_file` and `label_file` to its variables and labels, which override it.
 final class ServiceFiles {
-    private final Texts texts;
-    private final Findings findings;
-    private final Growth growth;
+    private final TextFileReader texts;
+    private final Diagnostics findings;
+    private final ProjectSizeBudget growth;
     private final Profiles profiles;
 
-    ServiceFiles(Texts texts, Findings findings, Growth growth, Profiles profiles) {
+    ServiceFiles(TextFileReader texts, Diagnostics findings, ProjectSizeBudget growth, Profiles profiles) {
         this.growth = growth;
         this.texts = texts;
         this.findings = findings;
@@ -24,13 +24,13 @@ final class ServiceFiles {
     }
 
     /// If a service's profile is not selected, its files may be missing.
-    Mapping resolved(Mapping project, Surroundings surroundings) {
+    Mapping resolved(Mapping project, ReadContext surroundings) {
         Mapping resolved = project;
         for (String kind : List.of("services", "jobs")) {
             SequencedMap<String, Mapping.Entry> services =
                     new LinkedHashMap<>(project.below(kind).entries());
             services.replaceAll((name, entry) -> entry.value() instanceof Mapping service && profiles.ask(service)
-                    ? new Mapping.Entry(entry.place(), service(service, surroundings, Trail.of(kind, name)))
+                    ? new Mapping.Entry(entry.place(), service(service, surroundings, KeyPath.of(kind, name)))
                     : entry);
             if (!services.isEmpty()) {
                 resolved = resolved.plus(kind, new Mapping(project.below(kind).place(), services));
@@ -39,7 +39,7 @@ final class ServiceFiles {
         return resolved;
     }
 
-    private Mapping service(Mapping service, Surroundings surroundings, Trail trail) {
+    private Mapping service(Mapping service, ReadContext surroundings, KeyPath trail) {
         SequencedMap<String, String> variables = new LinkedHashMap<>();
         for (Tree item : service.items("env_file")) {
             if (item instanceof Mapping file) {
@@ -61,7 +61,7 @@ final class ServiceFiles {
         return growth.admits(read) ? below(below(resolved, "environment", variables), "labels", labels) : resolved;
     }
 
-    private void add(Mapping file, SequencedMap<String, String> variables, Surroundings surroundings, Trail trail) {
+    private void add(Mapping file, SequencedMap<String, String> variables, ReadContext surroundings, KeyPath trail) {
         String path = file.text("path").orElse("");
         boolean isOptional = file.text("required").filter("false"::equals).isPresent();
         if (isOptional && !texts.isThere(path)) {
@@ -72,7 +72,7 @@ final class ServiceFiles {
                 .filter(text -> growth.admits(Scalar.quoted(file.place(), text)))
                 .flatMap(text -> isKept
                         ? Optional.of(new EnvironmentFile(path, text, surroundings::variable, findings))
-                        : texts.variables(new Texts.Stored(path, text, file.place(), trail), surroundings));
+                        : texts.variables(new TextFileReader.RawFile(path, text, file.place(), trail), surroundings));
         // Docker decrypts nothing, so an encrypted file has only one meaning.
         boolean isLiteral = surroundings.follows(DockerRule.LITERAL_ENV_FILE)
                 && read.filter(EnvironmentFile::isDecrypted).isEmpty();

@@ -18,18 +18,18 @@ final class Substitution {
     /// The most characters in all replaced texts of a file together.
     private static final long LONGEST = 32 << 20;
 
-    private final Surroundings surroundings;
-    private final Findings findings;
+    private final ReadContext surroundings;
+    private final Diagnostics findings;
     private final Set<String> missing = new LinkedHashSet<>();
     private long length;
 
-    Substitution(Surroundings surroundings, Findings findings) {
+    Substitution(ReadContext surroundings, Diagnostics findings) {
         this.surroundings = surroundings;
         this.findings = findings;
     }
 
     /// Returns the same object if it contains no variables.
-    Tree replaced(Tree tree, Trail trail) {
+    Tree replaced(Tree tree, KeyPath trail) {
         return switch (tree) {
             case Scalar scalar -> scalar.text().indexOf('$') < 0 ? scalar : replaced(scalar, trail);
             case Sequence sequence -> replaced(sequence, trail);
@@ -37,7 +37,7 @@ final class Substitution {
         };
     }
 
-    private Tree replaced(Mapping mapping, Trail trail) {
+    private Tree replaced(Mapping mapping, KeyPath trail) {
         SequencedMap<String, Mapping.Entry> replaced = new LinkedHashMap<>();
         boolean isSame = true;
         for (var entry : mapping.entries().entrySet()) {
@@ -49,7 +49,7 @@ final class Substitution {
         return isSame ? mapping : new Mapping(mapping.place(), replaced);
     }
 
-    private Tree replaced(Sequence sequence, Trail trail) {
+    private Tree replaced(Sequence sequence, KeyPath trail) {
         List<Tree> replaced = new ArrayList<>();
         boolean isSame = true;
         for (Tree item : sequence.items()) {
@@ -66,7 +66,7 @@ final class Substitution {
         return old == replaced;
     }
 
-    private Scalar replaced(Scalar scalar, Trail trail) {
+    private Scalar replaced(Scalar scalar, KeyPath trail) {
         if (length > LONGEST) {
             return scalar;
         }
@@ -83,14 +83,14 @@ final class Substitution {
                 }
                 yield new Scalar(scalar.place(), text, scalar.form());
             }
-            case Variables.Outcome.Wrong(String reason) -> {
+            case Variables.Outcome.Invalid(String reason) -> {
                 findings.problem(scalar.place(), trail, reason);
                 yield scalar;
             }
         };
     }
 
-    private Variables.Source source(Place place, Trail trail) {
+    private Variables.Source source(Place place, KeyPath trail) {
         return new Variables.Source() {
             @Override
             public Optional<String> value(String name) {

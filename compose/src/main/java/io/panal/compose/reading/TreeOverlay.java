@@ -23,18 +23,18 @@ final class TreeOverlay {
         return switch (shape.longForm()) {
             case KeyShape.Value(ValueKind kind, List<String> _) ->
                 isNothing && kind != ValueKind.VARIABLE ? earlier : later;
-            case KeyShape.Items(KeyShape _, KeyShape.Joining.Replaced _) -> later;
+            case KeyShape.Items(KeyShape _, KeyShape.MergeRule.Replaced _) -> later;
             case KeyShape _ when isNothing -> earlier;
-            case KeyShape.Items(KeyShape _, KeyShape.Joining joining) -> items(joining, earlier, later);
+            case KeyShape.Items(KeyShape _, KeyShape.MergeRule joining) -> items(joining, earlier, later);
             case KeyShape.Names(KeyShape value) -> names(value, earlier, later);
             case KeyShape.Section section -> section(section, earlier, later);
-            case KeyShape.Anything _, KeyShape.Shortened _ -> anything(earlier, later);
+            case KeyShape.Anything _, KeyShape.WithShortForm _ -> anything(earlier, later);
         };
     }
 
     /// Removes items that later items replace.
-    static List<Tree> unique(KeyShape.Joining joining, List<Tree> items) {
-        if (!(joining instanceof KeyShape.Joining.ByKeys(List<String> keys)) || items.size() < 2) {
+    static List<Tree> unique(KeyShape.MergeRule joining, List<Tree> items) {
+        if (!(joining instanceof KeyShape.MergeRule.ByKeys(List<String> keys)) || items.size() < 2) {
             return items;
         }
         SequencedMap<Object, Tree> unique = new LinkedHashMap<>();
@@ -50,13 +50,13 @@ final class TreeOverlay {
         return new ArrayList<>(unique.values());
     }
 
-    private static Tree items(KeyShape.Joining joining, Tree earlier, Tree later) {
+    private static Tree items(KeyShape.MergeRule joining, Tree earlier, Tree later) {
         if (!(earlier instanceof Sequence first && later instanceof Sequence second)) {
             return later;
         }
         List<Tree> items = new ArrayList<>(first.items());
         for (Tree item : second.items()) {
-            if (joining instanceof KeyShape.Joining.ByKeys
+            if (joining instanceof KeyShape.MergeRule.ByKeys
                     || items.stream().noneMatch(each -> saysTheSame(each, item))) {
                 items.add(item);
             }
@@ -98,7 +98,7 @@ final class TreeOverlay {
     private static Tree anything(Tree earlier, Tree later) {
         return later instanceof Mapping
                 ? names(ANYTHING, earlier, later)
-                : items(new KeyShape.Joining.Appended(), earlier, later);
+                : items(new KeyShape.MergeRule.Appended(), earlier, later);
     }
 
     private static Tree names(KeyShape value, Tree earlier, Tree later) {

@@ -29,7 +29,7 @@ final class Variables {
     sealed interface Outcome {
         record Text(String text) implements Outcome {}
 
-        record Wrong(String reason) implements Outcome {}
+        record Invalid(String reason) implements Outcome {}
     }
 
     /// Stops the replacement at the first error, at any depth.
@@ -54,7 +54,7 @@ final class Variables {
         try {
             return new Outcome.Text(new Variables(source).replaced(text, 0));
         } catch (Failure failure) {
-            return new Outcome.Wrong(String.valueOf(failure.getMessage()));
+            return new Outcome.Invalid(String.valueOf(failure.getMessage()));
         }
     }
 

@@ -44,15 +44,15 @@ final class YamlDocuments {
     /// @param values the number of values in it, with aliases expanded
     /// @param forgets as in [Document], with paths that begin below this value
     /// @param handling the tag `!reset` or `!override`; empty if there is none
-    private record Part(Tree tree, long values, List<List<String>> forgets, String handling) {}
+    private record ParsedNode(Tree tree, long values, List<List<String>> forgets, String handling) {}
 
     private final String file;
-    private final Findings findings;
+    private final Diagnostics findings;
     private final Iterator<Event> events;
-    private final Map<String, Part> anchors = new LinkedHashMap<>();
+    private final Map<String, ParsedNode> anchors = new LinkedHashMap<>();
     private int depth;
 
-    private YamlDocuments(String file, String text, Findings findings) {
+    private YamlDocuments(String file, String text, Diagnostics findings) {
         this.file = file;
         this.findings = findings;
         LoadSettings settings = LoadSettings.builder()
@@ -65,7 +65,7 @@ final class YamlDocuments {
     }
 
     /// Reads all documents of a file. Returns none if the file is not YAML, and adds the error to the findings.
-    static List<Document> of(String file, String text, Findings findings) {
+    static List<Document> of(String file, String text, Diagnostics findings) {
         try {
             return new YamlDocuments(file, text, findings).all();
         } catch (MarkedYamlEngineException exception) {
@@ -75,9 +75,9 @@ final class YamlDocuments {
             String hint = "while scanning an alias".equals(exception.getContext())
                     ? "; a value that begins with `*` needs quotes"
                     : "";
-            findings.problem(place, Trail.of(), (isLimit ? "" : "is not YAML: ") + exception.getProblem() + hint);
+            findings.problem(place, KeyPath.of(), (isLimit ? "" : "is not YAML: ") + exception.getProblem() + hint);
         } catch (YamlEngineException exception) {
-            findings.problem(new Place(file, 1, 1), Trail.of(), "is not YAML: " + exception.getMessage());
+            findings.problem(new Place(file, 1, 1), KeyPath.of(), "is not YAML: " + exception.getMessage());
         }
         return List.of();
     }
@@ -87,20 +87,20 @@ final class YamlDocuments {
         while (events.hasNext()) {
             if (events.next().getEventId() == Event.ID.DocumentStart) {
                 anchors.clear();
-                Part part = part(events.next());
+                ParsedNode part = part(events.next());
                 if (part.tree() instanceof Mapping mapping) {
                     documents.add(new Document(mapping, part.forgets()));
                 } else if (!(part.tree() instanceof Scalar scalar && scalar.isNull())) {
-                    findings.problem(part.tree().place(), Trail.of(), "must begin with a key, such as `services:`");
+                    findings.problem(part.tree().place(), KeyPath.of(), "must begin with a key, such as `services:`");
                 }
             }
         }
         return documents;
     }
 
-    private Part part(Event event) {
+    private ParsedNode part(Event event) {
         if (event instanceof AliasEvent alias) {
-            Part anchored = anchors.get(alias.getAlias().getValue());
+            ParsedNode anchored = anchors.get(alias.getAlias().getValue());
             if (anchored == null) {
                 throw failure(
                         event,
@@ -112,7 +112,7 @@ final class YamlDocuments {
         if (++depth > DEEPEST) {
             throw failure(event, "values are nested deeper than %d levels".formatted(DEEPEST));
         }
-        Part part = event instanceof ScalarEvent scalar ? scalar(scalar) : collection((CollectionStartEvent) event);
+        ParsedNode part = event instanceof ScalarEvent scalar ? scalar(scalar) : collection((CollectionStartEvent) event);
         depth--;
         if (part.values() > MOST_VALUES) {
             throw failure(event, "there are more than %,d values, with aliases written out".formatted(MOST_VALUES));
@@ -123,7 +123,7 @@ final class YamlDocuments {
         return part;
     }
 
-    private Part scalar(ScalarEvent event) {
+    private ParsedNode scalar(ScalarEvent event) {
         String tag = event.getTag().orElse("");
         String text = event.getValue();
         Place place = place(event);
@@ -131,30 +131,30 @@ final class YamlDocuments {
         Scalar scalar = isNull
                 ? Scalar.ofNull(place)
                 : event.isPlain() && !tag.endsWith(":str") ? Scalar.plain(place, text) : Scalar.quoted(place, text);
-        return new Part(scalar, 1, List.of(), handling(event, event.getTag()));
+        return new ParsedNode(scalar, 1, List.of(), handling(event, event.getTag()));
     }
 
-    private Part collection(CollectionStartEvent event) {
-        Part content = event.getEventId() == Event.ID.MappingStart ? mapping(event) : sequence(event);
-        return new Part(content.tree(), content.values(), content.forgets(), handling(event, event.getTag()));
+    private ParsedNode collection(CollectionStartEvent event) {
+        ParsedNode content = event.getEventId() == Event.ID.MappingStart ? mapping(event) : sequence(event);
+        return new ParsedNode(content.tree(), content.values(), content.forgets(), handling(event, event.getTag()));
     }
 
-    private Part sequence(Event start) {
+    private ParsedNode sequence(Event start) {
         List<Tree> items = new ArrayList<>();
         long values = 1;
         for (Event event = events.next(); event.getEventId() != Event.ID.SequenceEnd; event = events.next()) {
-            Part item = part(event);
+            ParsedNode item = part(event);
             if (!item.handling().isEmpty() || !item.forgets().isEmpty()) {
                 findings.problem(
-                        place(event), Trail.of(), "`!reset` and `!override` only work at keys, not inside a list");
+                        place(event), KeyPath.of(), "`!reset` and `!override` only work at keys, not inside a list");
             }
             items.add(item.tree());
             values += item.values();
         }
-        return new Part(new Sequence(place(start), items), values, List.of(), "");
+        return new ParsedNode(new Sequence(place(start), items), values, List.of(), "");
     }
 
-    private Part mapping(Event start) {
+    private ParsedNode mapping(Event start) {
         SequencedMap<String, Mapping.Entry> entries = new LinkedHashMap<>();
         SequencedMap<String, Mapping.Entry> inherited = new LinkedHashMap<>();
         List<List<String>> forgets = new ArrayList<>();
@@ -164,7 +164,7 @@ final class YamlDocuments {
             if (!(part(event).tree() instanceof Scalar key)) {
                 throw failure(event, "a key must be a text");
             }
-            Part value = part(events.next());
+            ParsedNode value = part(events.next());
             values += value.values();
             if (key.text().equals("<<") && key.form() == Scalar.Form.PLAIN) {
                 inherit(value.tree(), inherited);
@@ -174,7 +174,7 @@ final class YamlDocuments {
             if (entries.containsKey(key.text())) {
                 int first = entries.get(key.text()).place().line();
                 findings.problem(
-                        place, Trail.of(), "the key `%s` already exists in line %d".formatted(key.text(), first));
+                        place, KeyPath.of(), "the key `%s` already exists in line %d".formatted(key.text(), first));
             }
             value.forgets().forEach(below -> forgets.add(below(key.text(), below)));
             if (!value.handling().isEmpty()) {
@@ -185,7 +185,7 @@ final class YamlDocuments {
             }
         }
         inherited.forEach(entries::putIfAbsent);
-        return new Part(new Mapping(place(start), entries), values, forgets, "");
+        return new ParsedNode(new Mapping(place(start), entries), values, forgets, "");
     }
 
     /// Adds the keys of `<<`. If several mappings have a key, the first one counts.
@@ -194,7 +194,7 @@ final class YamlDocuments {
             case Mapping mapping -> mapping.entries().forEach(inherited::putIfAbsent);
             case Sequence sequence -> sequence.items().forEach(item -> inherit(item, inherited));
             case Scalar scalar ->
-                findings.problem(scalar.place(), Trail.of(), "`<<` needs a mapping, or a list of mappings");
+                findings.problem(scalar.place(), KeyPath.of(), "`<<` needs a mapping, or a list of mappings");
         }
     }
 
@@ -205,7 +205,7 @@ final class YamlDocuments {
         }
         if (!name.isEmpty() && !name.equals("!") && !name.startsWith("tag:yaml.org,2002:")) {
             findings.problem(
-                    place(event), Trail.of(), "the tag `%s` is unknown; use `!reset` or `!override`".formatted(name));
+                    place(event), KeyPath.of(), "the tag `%s` is unknown; use `!reset` or `!override`".formatted(name));
         }
         return "";
     }

@@ -1,6 +1,6 @@
 package io.panal.compose.specification;
 
-import io.panal.compose.specification.ShortForm.Complaint;
+import io.panal.compose.specification.ShortForm.Reporter;
 import io.panal.compose.tree.Scalar;
 import io.panal.compose.tree.Sequence;
 import io.panal.compose.tree.Tree;
@@ -13,7 +13,7 @@ final class CommandForm {
 
     private CommandForm() {}
 
-    static Optional<Tree> split(Tree typed, Complaint complaint) {
+    static Optional<Tree> split(Tree typed, Reporter complaint) {
         if (!(typed instanceof Scalar line) || line.isNull()) {
             return Optional.of(typed);
         }

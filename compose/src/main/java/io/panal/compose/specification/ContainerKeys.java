@@ -27,7 +27,7 @@ import static io.panal.compose.specification.SpecificationKey.required;
 
 import io.panal.compose.specification.KeyShape.Names;
 import io.panal.compose.specification.KeyShape.Section;
-import io.panal.compose.specification.KeyShape.Shortened;
+import io.panal.compose.specification.KeyShape.WithShortForm;
 import java.util.Optional;
 
 /// The keys that all containers share: those of services, of jobs, and of commands that run before a service
@@ -61,7 +61,7 @@ final class ContainerKeys {
             key("options", PAIRS));
 
     private static final KeyShape DEVICES = unique(
-            new Shortened(
+            new WithShortForm(
                     MountForm.DEVICE,
                     section(
                             "device",
@@ -70,9 +70,9 @@ final class ContainerKeys {
                             key("permissions", TEXT, "rwm"))),
             "target");
 
-    private static final KeyShape ENVIRONMENT_FILES = new Shortened(
+    private static final KeyShape ENVIRONMENT_FILES = new WithShortForm(
             ShortForms.ONE,
-            items(new Shortened(
+            items(new WithShortForm(
                     ShortForms.keyed("path"),
                     section(
                             "env_file",
@@ -98,7 +98,7 @@ final class ContainerKeys {
     private static final String[] MOUNT_TYPES = {"bind", "volume", "tmpfs", "cluster", "npipe", "image"};
 
     private static final KeyShape VOLUMES = unique(
-            new Shortened(
+            new WithShortForm(
                     MountForm.VOLUME,
                     section(
                             "volume of a service",
@@ -215,7 +215,7 @@ final class ContainerKeys {
                     section("credential_spec", key("config", TEXT), key("file", TEXT), key("registry", TEXT))),
             key("devices", DEVICES),
             key("device_cgroup_rules", TEXTS),
-            key("gpus", new Shortened(ShortForms.GPUS, items(DEVICE_REQUEST))),
+            key("gpus", new WithShortForm(ShortForms.GPUS, items(DEVICE_REQUEST))),
             key("sysctls", PAIRS),
             key("ulimits", LIMITS),
             key("shm_size", BYTES),
@@ -250,7 +250,7 @@ final class ContainerKeys {
     /// Configs or secrets as files in a container.
     static KeyShape granted(String target) {
         return unique(
-                new Shortened(
+                new WithShortForm(
                         ShortForms.keyed("source"),
                         section(
                                 "file of a container",

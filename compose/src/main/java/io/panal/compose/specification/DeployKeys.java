@@ -46,7 +46,7 @@ final class DeployKeys {
             key("max_replicas_per_node", INTEGER));
 
     private static final KeyShape CONDITION =
-            new KeyShape.Shortened(new ShortForm("any", DeployKeys::condition), oneOf("none", "on-failure", "any"));
+            new KeyShape.WithShortForm(new ShortForm("any", DeployKeys::condition), oneOf("none", "on-failure", "any"));
 
     static final Section DEPLOY = section(
             "deploy",
@@ -70,7 +70,7 @@ final class DeployKeys {
     private DeployKeys() {}
 
     /// Compose takes the words of `restart` here too.
-    private static Optional<Tree> condition(Tree typed, ShortForm.Complaint complaint) {
+    private static Optional<Tree> condition(Tree typed, ShortForm.Reporter complaint) {
         if (!(typed instanceof Scalar scalar)
                 || !List.of("no", "always", "unless-stopped").contains(scalar.text())) {
             return Optional.of(typed);

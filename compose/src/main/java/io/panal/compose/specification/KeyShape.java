@@ -33,32 +33,32 @@ public sealed interface KeyShape {
     record Names(KeyShape value) implements KeyShape {}
 
     /// A list.
-    record Items(KeyShape item, Joining joining) implements KeyShape {}
+    record Items(KeyShape item, MergeRule joining) implements KeyShape {}
 
     /// A value that also has a short form.
-    record Shortened(ShortForm form, KeyShape written) implements KeyShape {}
+    record WithShortForm(ShortForm form, KeyShape written) implements KeyShape {}
 
     /// Any value. A later file's value replaces an earlier one.
     record Anything() implements KeyShape {}
 
     /// How the lists of two files are merged.
-    sealed interface Joining {
+    sealed interface MergeRule {
         /// Appends the later items, without repeating equal ones.
-        record Appended() implements Joining {}
+        record Appended() implements MergeRule {}
 
         /// Appends the later items. An item replaces an earlier one with the same values at these keys.
-        record ByKeys(List<String> keys) implements Joining {
+        record ByKeys(List<String> keys) implements MergeRule {
             public ByKeys {
                 keys = List.copyOf(keys);
             }
         }
 
         /// The later list replaces the earlier one.
-        record Replaced() implements Joining {}
+        record Replaced() implements MergeRule {}
     }
 
     /// The shape of the long form.
     default KeyShape longForm() {
-        return this instanceof Shortened(ShortForm _, KeyShape written) ? written.longForm() : this;
+        return this instanceof WithShortForm(ShortForm _, KeyShape written) ? written.longForm() : this;
     }
 }

@@ -1,6 +1,6 @@
 package io.panal.compose.specification;
 
-import io.panal.compose.specification.ShortForm.Complaint;
+import io.panal.compose.specification.ShortForm.Reporter;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Scalar;
 import io.panal.compose.tree.Tree;
@@ -17,7 +17,7 @@ final class MountForm {
 
     private MountForm() {}
 
-    private static Optional<Tree> volume(Tree typed, Complaint complaint) {
+    private static Optional<Tree> volume(Tree typed, Reporter complaint) {
         if (!(typed instanceof Scalar scalar) || scalar.isNull()) {
             return Optional.of(typed);
         }
@@ -67,7 +67,7 @@ final class MountForm {
         return mount.plus(section, mount.below(section).plus(key, value));
     }
 
-    private static Optional<Tree> device(Tree typed, Complaint complaint) {
+    private static Optional<Tree> device(Tree typed, Reporter complaint) {
         if (!(typed instanceof Scalar scalar) || scalar.isNull()) {
             return Optional.of(typed);
         }

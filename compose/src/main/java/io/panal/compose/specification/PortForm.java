@@ -1,6 +1,6 @@
 package io.panal.compose.specification;
 
-import io.panal.compose.specification.ShortForm.Complaint;
+import io.panal.compose.specification.ShortForm.Reporter;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Scalar;
 import io.panal.compose.tree.Sequence;
@@ -36,7 +36,7 @@ final class PortForm {
 
     private PortForm() {}
 
-    private static Optional<Tree> all(Sequence sequence, Complaint complaint) {
+    private static Optional<Tree> all(Sequence sequence, Reporter complaint) {
         List<Tree> ports = new ArrayList<>();
         for (Tree item : sequence.items()) {
             if (!(item instanceof Scalar scalar) || scalar.isNull()) {
@@ -53,7 +53,7 @@ final class PortForm {
     }
 
     /// @return empty if the text is invalid; `complaint` has then received the error
-    private static List<Tree> written(Scalar typed, Complaint complaint) {
+    private static List<Tree> written(Scalar typed, Reporter complaint) {
         int slash = typed.text().lastIndexOf('/');
         String ports = slash < 0 ? typed.text() : typed.text().substring(0, slash);
         int colon = ports.lastIndexOf(':');

@@ -24,15 +24,15 @@ import static io.panal.compose.specification.SpecificationKey.key;
 import static io.panal.compose.specification.SpecificationKey.required;
 
 import io.panal.compose.specification.KeyShape.Items;
-import io.panal.compose.specification.KeyShape.Joining;
+import io.panal.compose.specification.KeyShape.MergeRule;
 import io.panal.compose.specification.KeyShape.Names;
 import io.panal.compose.specification.KeyShape.Section;
-import io.panal.compose.specification.KeyShape.Shortened;
+import io.panal.compose.specification.KeyShape.WithShortForm;
 import java.util.List;
 
 /// The keys of services and jobs, in addition to those of all containers.
 final class ServiceKeys {
-    private static final KeyShape BUILD = new Shortened(
+    private static final KeyShape BUILD = new WithShortForm(
             ShortForms.keyed("context"),
             section(
                     "build",
@@ -44,9 +44,9 @@ final class ServiceKeys {
                     key("tags", TEXTS),
                     key("platforms", TEXTS),
                     key("labels", PAIRS),
-                    key("additional_contexts", new Shortened(ShortForms.PAIRS, new Names(value(ValueKind.SOURCE)))),
+                    key("additional_contexts", new WithShortForm(ShortForms.PAIRS, new Names(value(ValueKind.SOURCE)))),
                     key("secrets", ContainerKeys.granted("/run/secrets/{source}")),
-                    key("ssh", new Shortened(ShortForms.ONE, new Shortened(ShortForms.PAIRS, new Names(TEXT)))),
+                    key("ssh", new WithShortForm(ShortForms.ONE, new WithShortForm(ShortForms.PAIRS, new Names(TEXT)))),
                     key("cache_from", TEXTS),
                     key("cache_to", TEXTS),
                     key("no_cache", BOOLEAN),
@@ -73,7 +73,7 @@ final class ServiceKeys {
 
     private static final KeyShape HEALTH_CHECK = section(
             "healthcheck",
-            key("test", new Shortened(ShortForms.TEST, new Items(TEXT, new Joining.Replaced()))),
+            key("test", new WithShortForm(ShortForms.TEST, new Items(TEXT, new MergeRule.Replaced()))),
             key("interval", DURATION),
             key("timeout", DURATION),
             key("retries", INTEGER),
@@ -81,7 +81,7 @@ final class ServiceKeys {
             key("start_interval", DURATION),
             key("disable", BOOLEAN));
 
-    private static final KeyShape PORTS = new Shortened(
+    private static final KeyShape PORTS = new WithShortForm(
             PortForm.SHORT,
             unique(
                     section(
@@ -136,7 +136,7 @@ final class ServiceKeys {
             List.of(CONTAINER, WORKLOAD),
             key(
                     "extends",
-                    new Shortened(
+                    new WithShortForm(
                             ShortForms.keyed("service"),
                             section("extends", required("service", TEXT), key("file", PATH)))),
             key("deploy", DeployKeys.DEPLOY),
@@ -163,7 +163,7 @@ final class ServiceKeys {
                             key("manual", BOOLEAN),
                             key(
                                     "schedule",
-                                    items(new Shortened(
+                                    items(new WithShortForm(
                                             ShortForms.keyed("cron"),
                                             section(
                                                     "schedule",

@@ -1,10 +1,10 @@
 package io.panal.compose.specification;
 
 import io.panal.compose.specification.KeyShape.Items;
-import io.panal.compose.specification.KeyShape.Joining;
+import io.panal.compose.specification.KeyShape.MergeRule;
 import io.panal.compose.specification.KeyShape.Names;
 import io.panal.compose.specification.KeyShape.Section;
-import io.panal.compose.specification.KeyShape.Shortened;
+import io.panal.compose.specification.KeyShape.WithShortForm;
 import io.panal.compose.specification.KeyShape.Value;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,23 +27,23 @@ final class Shapes {
     static final KeyShape TEXTS = items(TEXT);
 
     /// A list of texts, or a single text.
-    static final KeyShape ONE_OR_MORE = new Shortened(ShortForms.ONE, TEXTS);
+    static final KeyShape ONE_OR_MORE = new WithShortForm(ShortForms.ONE, TEXTS);
 
-    static final KeyShape PATHS = new Shortened(ShortForms.ONE, items(PATH));
+    static final KeyShape PATHS = new WithShortForm(ShortForms.ONE, items(PATH));
 
     /// A command and its arguments. A later file replaces the whole command, because a mixture of two would make
     /// no sense.
-    static final KeyShape COMMAND = new Shortened(ShortForms.WORDS, new Items(TEXT, new Joining.Replaced()));
+    static final KeyShape COMMAND = new WithShortForm(ShortForms.WORDS, new Items(TEXT, new MergeRule.Replaced()));
 
     /// Texts with names that the user chooses, such as labels.
-    static final KeyShape PAIRS = new Shortened(ShortForms.PAIRS, new Names(TEXT));
+    static final KeyShape PAIRS = new WithShortForm(ShortForms.PAIRS, new Names(TEXT));
 
     /// Environment variables.
-    static final KeyShape VARIABLES = new Shortened(ShortForms.PAIRS, new Names(value(ValueKind.VARIABLE)));
+    static final KeyShape VARIABLES = new WithShortForm(ShortForms.PAIRS, new Names(value(ValueKind.VARIABLE)));
 
-    static final KeyShape HOSTS = new Shortened(ShortForms.HOSTS, TEXTS);
+    static final KeyShape HOSTS = new WithShortForm(ShortForms.HOSTS, TEXTS);
 
-    static final KeyShape LIMITS = new Names(new Shortened(
+    static final KeyShape LIMITS = new Names(new WithShortForm(
             ShortForms.LIMIT,
             section("ulimit", SpecificationKey.required("soft", INTEGER), SpecificationKey.required("hard", INTEGER))));
 
@@ -58,12 +58,12 @@ final class Shapes {
     }
 
     static KeyShape items(KeyShape item) {
-        return new Items(item, new Joining.Appended());
+        return new Items(item, new MergeRule.Appended());
     }
 
     /// A list in which no two items have the same values at these keys.
     static KeyShape unique(KeyShape item, String... keys) {
-        return new Items(item, new Joining.ByKeys(List.of(keys)));
+        return new Items(item, new MergeRule.ByKeys(List.of(keys)));
     }
 
     static Section section(String name, SpecificationKey... keys) {
@@ -86,6 +86,6 @@ final class Shapes {
 
     /// Names of a project's objects that a service uses, with the service's own settings for each.
     static KeyShape named(Section settings) {
-        return new Shortened(ShortForms.names(settings), new Names(settings));
+        return new WithShortForm(ShortForms.names(settings), new Names(settings));
     }
 }

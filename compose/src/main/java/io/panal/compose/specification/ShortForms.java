@@ -1,8 +1,8 @@
 package io.panal.compose.specification;
 
 import io.panal.compose.specification.KeyShape.Section;
-import io.panal.compose.specification.ShortForm.Complaint;
-import io.panal.compose.specification.ShortForm.Writing;
+import io.panal.compose.specification.ShortForm.Reporter;
+import io.panal.compose.specification.ShortForm.Expander;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Scalar;
@@ -96,7 +96,7 @@ final class ShortForms {
     }
 
     /// The text of a list's item.
-    static Optional<String> text(Tree item, Complaint complaint) {
+    static Optional<String> text(Tree item, Reporter complaint) {
         if (item instanceof Scalar scalar && !scalar.isNull()) {
             return Optional.of(scalar.text());
         }
@@ -105,12 +105,12 @@ final class ShortForms {
     }
 
     private static ShortForm ofText(String example, Function<Scalar, Tree> writing) {
-        Writing longForm = (typed, _) ->
+        Expander longForm = (typed, _) ->
                 Optional.of(typed instanceof Scalar scalar && !scalar.isNull() ? writing.apply(scalar) : typed);
         return new ShortForm(example, longForm);
     }
 
-    private static Optional<Tree> pairs(Sequence sequence, Complaint complaint) {
+    private static Optional<Tree> pairs(Sequence sequence, Reporter complaint) {
         SequencedMap<String, Mapping.Entry> pairs = new LinkedHashMap<>();
         for (Tree item : sequence.items()) {
             if (item instanceof Mapping) {
@@ -146,7 +146,7 @@ final class ShortForms {
         return new Sequence(mapping.place(), hosts);
     }
 
-    private static Optional<Tree> hosts(Sequence sequence, Complaint complaint) {
+    private static Optional<Tree> hosts(Sequence sequence, Reporter complaint) {
         List<Tree> hosts = new ArrayList<>();
         for (Tree item : sequence.items()) {
             String text = text(item, complaint).orElse("");

@@ -16,7 +16,7 @@ import static io.panal.compose.specification.SpecificationKey.required;
 import io.panal.compose.specification.KeyShape.Items;
 import io.panal.compose.specification.KeyShape.Names;
 import io.panal.compose.specification.KeyShape.Section;
-import io.panal.compose.specification.KeyShape.Shortened;
+import io.panal.compose.specification.KeyShape.WithShortForm;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -28,7 +28,7 @@ public final class Specification {
 
     private static final KeyShape OPTIONS = new Names(TEXT);
 
-    private static final KeyShape NETWORK = new Shortened(
+    private static final KeyShape NETWORK = new WithShortForm(
             ShortForms.EXTERNAL,
             section(
                     "network",
@@ -56,7 +56,7 @@ public final class Specification {
                                                     key("aux_addresses", OPTIONS)))),
                                     key("options", OPTIONS)))));
 
-    private static final KeyShape VOLUME = new Shortened(
+    private static final KeyShape VOLUME = new WithShortForm(
             ShortForms.EXTERNAL,
             section(
                     "volume",
@@ -66,7 +66,7 @@ public final class Specification {
                     key("driver_opts", OPTIONS),
                     key("labels", PAIRS)));
 
-    private static final KeyShape CONFIG = new Shortened(
+    private static final KeyShape CONFIG = new WithShortForm(
             ShortForms.EXTERNAL,
             section(
                     "config",
@@ -78,7 +78,7 @@ public final class Specification {
                     key("labels", PAIRS),
                     key("template_driver", TEXT)));
 
-    private static final KeyShape SECRET = new Shortened(
+    private static final KeyShape SECRET = new WithShortForm(
             ShortForms.EXTERNAL,
             section(
                     "secret",
@@ -98,7 +98,7 @@ public final class Specification {
             key("context_size", INTEGER),
             key("runtime_flags", TEXTS));
 
-    private static final KeyShape INCLUDE = items(new Shortened(
+    private static final KeyShape INCLUDE = items(new WithShortForm(
             ShortForms.keyed("path"),
             section("include", required("path", PATHS), key("env_file", PATHS), key("project_directory", PATH))));
 
@@ -135,8 +135,8 @@ public final class Specification {
                 }
             }
             case Names(KeyShape value) -> collect(value, path + ".*", keys);
-            case Items(KeyShape item, KeyShape.Joining _) -> collect(item, path + "[]", keys);
-            case KeyShape.Value _, KeyShape.Anything _, KeyShape.Shortened _ -> {}
+            case Items(KeyShape item, KeyShape.MergeRule _) -> collect(item, path + "[]", keys);
+            case KeyShape.Value _, KeyShape.Anything _, KeyShape.WithShortForm _ -> {}
         }
     }
 }

@@ -72,26 +72,26 @@ final class BindMounts {
     }
 
     /// Why files cannot be copied, and what to do if the service cannot be pinned either.
-    private record Obstacle(String reason, String advice) {}
+    private record CopyFailure(String reason, String advice) {}
 
     /// Copies the files if that is possible.
-    private Optional<Obstacle> obstacle(ProjectPart mount) {
+    private Optional<CopyFailure> obstacle(ProjectPart mount) {
         if (!mount.says("read_only")) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new CopyFailure(
                     "it is mounted without `:ro`",
                     "add `:ro` if the service only reads it, or use a named volume for data"));
         }
         Optional<ProjectPart> writer = writer(mount);
         if (writer.isPresent()) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new CopyFailure(
                     writer.get().path() + " can write there", "add `:ro` there too, or use a named volume in both"));
         }
         Files found = project.client().files(source(mount), Contents.CONFIG_BYTES);
         Optional<String> reason = switch (found) {
-            case Files.Unfit(String unfit) -> Optional.of(unfit);
+            case Files.NotCopyable(String unfit) -> Optional.of(unfit);
             case Files.Whole(PackedFiles files) -> copy(mount, files);
         };
-        return reason.map(text -> new Obstacle(text, "mount less, or put the files into the image or a named volume"));
+        return reason.map(text -> new CopyFailure(text, "mount less, or put the files into the image or a named volume"));
     }
 
     /// @return why not
@@ -130,15 +130,15 @@ final class BindMounts {
                 .findFirst();
     }
 
-    private void pin(ProjectPart mount, Obstacle obstacle) {
+    private void pin(ProjectPart mount, CopyFailure obstacle) {
         String stays = "%s cannot be copied to the nodes, because %s".formatted(typed(mount), obstacle.reason());
         String otherwise = "%s; for a path that the nodes have, write an absolute one".formatted(obstacle.advice());
         switch (project.client().sharing(source(mount))) {
-            case Sharing.NotAsked _ ->
+            case Sharing.NotChecked _ ->
                 mount.remark("source", stays + ": the stack can be deployed only on a node that has this path");
             case Sharing.None(String reason) ->
                 mount.refuse("source", "%s, and %s: %s".formatted(stays, reason, otherwise));
-            case Sharing.With with
+            case Sharing.WithNode with
             when !Constraint.allMatch(constraints(), with.node()) -> {
                 mount.remark(
                         "source",
@@ -146,7 +146,7 @@ final class BindMounts {
                                 .formatted(stays, with.node().hostname(), source(mount), obstacle.advice()));
                 recordPin(mount, Optional.empty());
             }
-            case Sharing.With with -> {
+            case Sharing.WithNode with -> {
                 String node = with.node().hostname();
                 conflict(with)
                         .ifPresent(reason -> mount.refuse(
@@ -168,7 +168,7 @@ final class BindMounts {
     }
 
     /// What the file says against running all tasks on that node.
-    private Optional<String> conflict(Sharing.With with) {
+    private Optional<String> conflict(Sharing.WithNode with) {
         ProjectPart deploy = service.part("deploy");
         List<Constraint> constraints = constraints();
         long most = deploy.part("placement").number("max_replicas_per_node").orElse(0L);

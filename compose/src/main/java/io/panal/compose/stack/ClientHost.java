@@ -18,17 +18,17 @@ public interface ClientHost {
         record Whole(PackedFiles files) implements Files {}
 
         /// @param reason the reason for the user, such as `it is larger than 1000KiB`
-        record Unfit(String reason) implements Files {}
+        record NotCopyable(String reason) implements Files {}
     }
 
     sealed interface Sharing {
         /// @param others the other nodes of the swarm
-        record With(Node node, List<Node> others) implements Sharing {}
+        record WithNode(Node node, List<Node> others) implements Sharing {}
 
         /// @param reason the reason for the user
         record None(String reason) implements Sharing {}
 
         /// The command works without a swarm.
-        record NotAsked() implements Sharing {}
+        record NotChecked() implements Sharing {}
     }
 }

@@ -1,7 +1,7 @@
 package io.panal.compose.stack;
 
 import io.panal.compose.reading.FileSource;
-import io.panal.compose.reading.FileSource.Found;
+import io.panal.compose.reading.FileSource.Result;
 import io.panal.compose.reading.SopsFormat;
 import io.panal.core.model.Config.ConfigSpec;
 import io.panal.core.model.ContainerSpec.Mount.LogDriverLike;
@@ -88,10 +88,10 @@ final class Contents {
         if (format.isEmpty() || staysEncrypted(part)) {
             return Optional.of(stored);
         }
-        Found plain = isOfSecrets
+        Result plain = isOfSecrets
                 ? project.files().decrypt(stored, format.get())
-                : new Found.Unreadable("`config inspect` would show its plain text: make it a secret");
-        if (plain instanceof Found.Unreadable(String reason)) {
+                : new Result.Unreadable("`config inspect` would show its plain text: make it a secret");
+        if (plain instanceof Result.Unreadable(String reason)) {
             part.refuse(key, "it is encrypted with sops, and %s; %s".formatted(reason, SopsFormat.HOW_TO_KEEP));
         } else if (format.get().isParsed()) {
             part.remark(
@@ -100,7 +100,7 @@ final class Contents {
                                     + " original with `--input-type binary --output-type binary`")
                             .formatted(format.get().word()));
         }
-        return plain instanceof Found.Content(byte[] bytes) ? Optional.of(bytes) : Optional.empty();
+        return plain instanceof Result.Content(byte[] bytes) ? Optional.of(bytes) : Optional.empty();
     }
 
     /// Empty after an error that is already reported.
@@ -125,11 +125,11 @@ final class Contents {
     private Optional<byte[]> file(ProjectPart part, String path, int tooManyBytes) {
         // The limit is for the plain text, which is shorter than an encrypted file.
         return switch (project.files().read(path, FileSource.LONGEST_BYTES)) {
-            case Found.Content content -> Optional.of(content.bytes());
-            case Found.Missing _ -> without(part, "file %s does not exist".formatted(path));
-            case Found.Unreadable unreadable ->
+            case Result.Content content -> Optional.of(content.bytes());
+            case Result.Missing _ -> without(part, "file %s does not exist".formatted(path));
+            case Result.Unreadable unreadable ->
                 without(part, "cannot read %s: %s".formatted(path, unreadable.reason()));
-            case Found.TooLong tooLong -> without(part, tooLong(tooLong.bytes(), tooManyBytes));
+            case Result.TooLong tooLong -> without(part, tooLong(tooLong.bytes(), tooManyBytes));
         };
     }
 

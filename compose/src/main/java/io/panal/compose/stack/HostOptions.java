@@ -1,8 +1,8 @@
 package io.panal.compose.stack;
 
-import io.panal.core.model.HostWishes;
-import io.panal.core.model.HostWishes.Device;
-import io.panal.core.model.HostWishes.DeviceRequest;
+import io.panal.core.model.ServiceHostOptions;
+import io.panal.core.model.ServiceHostOptions.Device;
+import io.panal.core.model.ServiceHostOptions.DeviceRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +15,8 @@ final class HostOptions {
 
     private HostOptions() {}
 
-    static HostWishes plan(ProjectPart service) {
-        return new HostWishes(
+    static ServiceHostOptions plan(ProjectPart service) {
+        return new ServiceHostOptions(
                 service.says("privileged"),
                 devices(service),
                 requests(service),

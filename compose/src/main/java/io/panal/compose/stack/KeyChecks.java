@@ -12,9 +12,9 @@ import java.util.Optional;
 final class KeyChecks {
     private static final List<String> NOTHING = List.of("false", "0");
 
-    private final Findings findings;
+    private final PlanDiagnostics findings;
 
-    private KeyChecks(Findings findings) {
+    private KeyChecks(PlanDiagnostics findings) {
         this.findings = findings;
     }
 

@@ -131,7 +131,7 @@ final class PlannedServices {
     private TaskSpec task(String name, ProjectPart part, boolean completes, BindMounts binds) {
         return new TaskSpec(
                 Optional.of(TaskContainers.plan(image(name, part), part, project, binds)),
-                Optional.of(Amounts.plan(part)),
+                Optional.of(ResourceSection.plan(part)),
                 RestartSection.plan(part, completes),
                 Optional.of(DeploySection.placement(part, binds.pin())),
                 Networks.joined(part, project, name, links.namesOf(name)),

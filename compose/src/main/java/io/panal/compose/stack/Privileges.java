@@ -1,6 +1,6 @@
 package io.panal.compose.stack;
 
-import io.panal.compose.reading.FileSource.Found;
+import io.panal.compose.reading.FileSource.Result;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.ContainerSpec.Privileges.Profile;
 import io.panal.core.model.ContainerSpec.Privileges.SelinuxContext;
@@ -60,7 +60,7 @@ final class Privileges {
         if (value.equals(UNCONFINED)) {
             return Optional.of(new Profile(UNCONFINED, ""));
         }
-        if (project.files().read(value, LONGEST_PROFILE_BYTES) instanceof Found.Content content) {
+        if (project.files().read(value, LONGEST_PROFILE_BYTES) instanceof Result.Content content) {
             return Optional.of(new Profile("custom", Base64.getEncoder().encodeToString(content.bytes())));
         }
         service.refuse("security_opt", "cannot read the seccomp profile %s".formatted(value));

@@ -1,6 +1,6 @@
 package io.panal.compose.stack;
 
-import io.panal.compose.stack.StackPlan.Outside;
+import io.panal.compose.stack.StackPlan.ExternalObject;
 import io.panal.compose.tree.Place;
 import java.util.List;
 import java.util.Map;
@@ -64,13 +64,13 @@ final class ProjectObjects {
     }
 
     /// The used definitions that must exist already.
-    List<Outside> outside(Outside.Kind as) {
+    List<ExternalObject> outside(ExternalObject.Kind as) {
         Map<String, Place> all = new TreeMap<>(expected);
         used.stream()
                 .filter(name -> isOutside(part(name)))
                 .forEach(name -> all.put(fullName(name), part(name).mapping().place()));
         return all.entrySet().stream()
-                .map(each -> new Outside(as, each.getKey(), each.getValue()))
+                .map(each -> new ExternalObject(as, each.getKey(), each.getValue()))
                 .toList();
     }
 

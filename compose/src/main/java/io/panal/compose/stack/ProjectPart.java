@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 /// A key without a value counts as missing.
 ///
 /// @param path the path of the mapping in the file
-record ProjectPart(Mapping mapping, String path, Findings findings) {
+record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
     private static final List<String> TRUE = List.of("true", "yes", "on", "y");
     private static final List<String> FALSE = List.of("false", "no", "off", "n");
 

@@ -27,7 +27,7 @@ public record StackPlan(
         List<ConfigSpec> configs,
         List<SecretSpec> secrets,
         List<ServiceSpec> services,
-        List<Outside> outside,
+        List<ExternalObject> outside,
         List<Pin> pins,
         List<ImageBuild> builds) {
     /// Docker's label for the objects of a stack.
@@ -70,7 +70,7 @@ public record StackPlan(
     ///
     /// @param name its name in the swarm
     /// @param place its definition in the file
-    public record Outside(Kind kind, String name, Place place) {
+    public record ExternalObject(Kind kind, String name, Place place) {
         public enum Kind {
             NETWORK,
             CONFIG,

@@ -54,10 +54,10 @@ final class StackPorts {
     ///
     /// @param planned the planned specs, by service name
     static void noteClashes(SequencedMap<String, ServiceSpec> planned, ProjectPart services) {
-        Map<Integer, List<Owned>> byNumber = new TreeMap<>();
+        Map<Integer, List<ServicePort>> byNumber = new TreeMap<>();
         planned.forEach((name, spec) -> {
             for (PortConfig port : spec.ingressPorts()) {
-                List<Owned> alike = byNumber.computeIfAbsent(port.publishedPort(), _ -> new ArrayList<>());
+                List<ServicePort> alike = byNumber.computeIfAbsent(port.publishedPort(), _ -> new ArrayList<>());
                 alike.stream()
                         .filter(other ->
                                 other.port().overlaps(port) && !other.service().equals(name))
@@ -70,12 +70,12 @@ final class StackPorts {
                                                         other.service(),
                                                         port.publishedPort(),
                                                         port.protocol().word())));
-                alike.add(new Owned(name, port));
+                alike.add(new ServicePort(name, port));
             }
         });
     }
 
-    private record Owned(String service, PortConfig port) {}
+    private record ServicePort(String service, PortConfig port) {}
 
     private static List<PortConfig> ports(ProjectPart part) {
         Range target = range(part, "target").orElse(new Range(0, 0));

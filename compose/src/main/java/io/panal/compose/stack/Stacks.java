@@ -1,7 +1,7 @@
 package io.panal.compose.stack;
 
 import io.panal.compose.reading.FileSource;
-import io.panal.compose.stack.StackPlan.Outside;
+import io.panal.compose.stack.StackPlan.ExternalObject;
 import io.panal.compose.tree.Mapping;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.VolumeUse;
@@ -21,7 +21,7 @@ public final class Stacks {
     /// @param files reads the files of configs, secrets and seccomp profiles
     /// @param environment variables for configs and secrets
     public static Planning plan(Mapping project, FileSource files, ClientHost client, Map<String, String> environment) {
-        var findings = new Findings();
+        var findings = new PlanDiagnostics();
         var root = new ProjectPart(project, "", findings);
         KeyChecks.run(root);
         var planned = Project.of(root.text("name").orElse(""), root, new Project.Sources(files, client, environment));
@@ -51,11 +51,11 @@ public final class Stacks {
         return Stream.concat(defined.stream(), copied.stream()).toList();
     }
 
-    private static List<Outside> outside(Project project) {
+    private static List<ExternalObject> outside(Project project) {
         return Stream.of(
-                        project.networks().outside(Outside.Kind.NETWORK),
-                        project.configs().outside(Outside.Kind.CONFIG),
-                        project.secrets().outside(Outside.Kind.SECRET))
+                        project.networks().outside(ExternalObject.Kind.NETWORK),
+                        project.configs().outside(ExternalObject.Kind.CONFIG),
+                        project.secrets().outside(ExternalObject.Kind.SECRET))
                 .flatMap(List::stream)
                 .toList();
     }

@@ -23,7 +23,7 @@ final class TaskContainers {
                 entrypoint(service),
                 command(service),
                 hostname(service),
-                Variables.plan(service, project),
+                ServiceEnvironment.plan(service, project),
                 service.text("working_dir").orElse(""),
                 service.text("user").orElse(""),
                 service.texts("group_add"),

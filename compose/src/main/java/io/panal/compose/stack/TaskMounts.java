@@ -20,7 +20,7 @@ final class TaskMounts {
         for (ProjectPart part : service.parts("volumes")) {
             mount(part, project, binds).ifPresent(planned::add);
         }
-        planned.addAll(MemoryMounts.plan(service));
+        planned.addAll(TmpfsMounts.plan(service));
         return planned;
     }
 
@@ -34,7 +34,7 @@ final class TaskMounts {
         return switch (type) {
             case "bind" -> binds.plan(part);
             case "volume" -> volume(part, project);
-            case "tmpfs" -> Optional.of(MemoryMounts.ofVolume(part));
+            case "tmpfs" -> Optional.of(TmpfsMounts.ofVolume(part));
             case String other -> {
                 part.refuse("type", "services have no mounts of type %s: use bind, volume or tmpfs".formatted(other));
                 yield Optional.empty();

@@ -102,15 +102,15 @@ record Case(
                 .toList();
     }
 
-    private FileSource.Found read(String path) {
+    private FileSource.Result read(String path) {
         if (files.keySet().stream().anyMatch(file -> ("/project/" + file).startsWith(path + "/"))) {
-            return new FileSource.Found.Unreadable("is a directory");
+            return new FileSource.Result.Unreadable("is a directory");
         }
         Optional<byte[]> bytes = files.isEmpty()
                 ? shared(path)
                 : Optional.ofNullable(files.get(path.replaceFirst("^/project/", "")))
                         .map(text -> text.getBytes(StandardCharsets.UTF_8));
-        return bytes.<FileSource.Found>map(FileSource.Found.Content::new).orElseGet(FileSource.Found.Missing::new);
+        return bytes.<FileSource.Result>map(FileSource.Result.Content::new).orElseGet(FileSource.Result.Missing::new);
     }
 
     private static Optional<byte[]> shared(String path) {

@@ -106,8 +106,8 @@ class LimitsTest {
         ReadResult response = Projects.read(
                 request(),
                 (path, _) -> path.endsWith(".env")
-                        ? new FileSource.Found.Missing()
-                        : new FileSource.Found.Content(
+                        ? new FileSource.Result.Missing()
+                        : new FileSource.Result.Content(
                                 "include: [a%s]".formatted(path.substring(1)).getBytes(StandardCharsets.UTF_8)));
 
         assertThat(response)
@@ -131,8 +131,8 @@ class LimitsTest {
         ReadResult response = Projects.read(
                 request(),
                 (path, _) -> path.equals("/compose.yml")
-                        ? new FileSource.Found.TooLong(50_000_000)
-                        : new FileSource.Found.Missing());
+                        ? new FileSource.Result.TooLong(50_000_000)
+                        : new FileSource.Result.Missing());
 
         assertThat(response)
                 .isInstanceOfSatisfying(
@@ -166,8 +166,8 @@ class LimitsTest {
         return Projects.read(
                 request(),
                 (path, _) -> Optional.ofNullable(files.get(path))
-                        .<FileSource.Found>map(
-                                text -> new FileSource.Found.Content(text.getBytes(StandardCharsets.UTF_8)))
-                        .orElseGet(FileSource.Found.Missing::new));
+                        .<FileSource.Result>map(
+                                text -> new FileSource.Result.Content(text.getBytes(StandardCharsets.UTF_8)))
+                        .orElseGet(FileSource.Result.Missing::new));
     }
 }

@@ -60,7 +60,7 @@ class VariablesTest {
         ${SET               | no `}` closes `${SET`
         """)
     void whatIsNoVariableIsRefused(String text, String reason) {
-        assertThat(outcome(text)).isEqualTo(new Variables.Outcome.Wrong(reason));
+        assertThat(outcome(text)).isEqualTo(new Variables.Outcome.Invalid(reason));
     }
 
     private static Variables.Outcome outcome(String text) {

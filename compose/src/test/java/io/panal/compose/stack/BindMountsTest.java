@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// What becomes of a bind mount, on a client that is the manager `m` and on one that is no node.
 class BindMountsTest {
     /// The name of a path says what is there.
-    private record Host(boolean isNode) implements ClientHost {
+    private record FakeClientHost(boolean isNode) implements ClientHost {
         @Override
         public boolean exists(String path) {
             return !path.endsWith("new");
@@ -41,7 +41,7 @@ class BindMountsTest {
         @Override
         public Sharing sharing(String path) {
             return isNode
-                    ? new Sharing.With(
+                    ? new Sharing.WithNode(
                             Node.admitted(new Id<>("m"), Node.Role.MANAGER, ""),
                             List.of(Node.admitted(new Id<>("w"), Node.Role.WORKER, "")))
                     : new Sharing.None("it is far");
@@ -51,10 +51,10 @@ class BindMountsTest {
     private static String planned(boolean isNode, String volume, String more) {
         String yaml = "services: {a: {image: x, volumes: [%s], %s}, b: {image: x, volumes: ['%s:/b']}}"
                 .formatted(volume, more, volume.contains("shared") ? "./shared/in" : "/run/b");
-        var folder = new Folder(Path.of("nowhere"), Map.of("compose.yaml", yaml), Map.of());
+        var folder = new ProjectFolder(Path.of("nowhere"), Map.of("compose.yaml", yaml), Map.of());
         var request = new Request("/project", List.of(), List.of(), List.of(), Optional.of("s"), new TreeMap<>());
         var read = (ReadResult.Read) Projects.read(request, folder);
-        return switch (Stacks.plan(read.project(), folder, new Host(isNode), Map.of())) {
+        return switch (Stacks.plan(read.project(), folder, new FakeClientHost(isNode), Map.of())) {
             case Planning.Refused refused -> "refused " + refused.problems();
             case Planning.Planned planned ->
                 planned.remarks()

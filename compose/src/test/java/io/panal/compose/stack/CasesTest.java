@@ -43,7 +43,7 @@ class CasesTest {
         JsonNode expected =
                 Codec.JSON.parse(Files.readAllBytes(CASES.resolve("wanted").resolve(name + ".json")));
 
-        Planning planning = new Folder(CASES, Map.of(), Map.of("HOME", "/root"))
+        Planning planning = new ProjectFolder(CASES, Map.of(), Map.of("HOME", "/root"))
                 .plan("shop", FILES.getOrDefault(name, new String[] {name + ".yml"}));
 
         switch (planning) {

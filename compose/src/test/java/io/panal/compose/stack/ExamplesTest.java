@@ -32,7 +32,7 @@ class ExamplesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("stacks")
     void isPlannedWithoutARemark(Path stack) {
-        Planning planning = new Folder(STACKS, Map.of(), ENVIRONMENT)
+        Planning planning = new ProjectFolder(STACKS, Map.of(), ENVIRONMENT)
                 .plan(stack.getFileName().toString());
 
         assertThat(planning).isInstanceOfSatisfying(Planning.Planned.class, planned -> {

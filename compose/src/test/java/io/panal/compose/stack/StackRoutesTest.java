@@ -24,7 +24,7 @@ class StackRoutesTest {
     void routesBecomeTheLabelOrAnErrorWithItsLine(String keys, String part) {
         String yaml = "services: {a: {image: x, %s}, b: {image: x, x-ports: [b.test:80]}}".formatted(keys);
 
-        String told = switch (new Folder(Path.of("nowhere"), Map.of("compose.yaml", yaml), Map.of())
+        String told = switch (new ProjectFolder(Path.of("nowhere"), Map.of("compose.yaml", yaml), Map.of())
                 .plan("s", "compose.yaml")) {
             case Planning.Refused refused -> refused.problems().toString();
             case Planning.Planned planned ->

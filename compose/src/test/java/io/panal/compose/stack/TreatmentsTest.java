@@ -68,7 +68,7 @@ class TreatmentsTest {
         String whole = withRemarks(plan(TAKEN, text));
 
         assertThat(whole).doesNotStartWith("refused");
-        assertThat(KeyLines.in(text, treatment.path()).map(line -> withRemarks(plan(TAKEN, line.removedFrom(text)))))
+        assertThat(KeyPosition.in(text, treatment.path()).map(line -> withRemarks(plan(TAKEN, line.removedFrom(text)))))
                 .as("plans of %s, each without a %s", TAKEN, treatment.path())
                 .anyMatch(without -> !without.equals(whole));
     }
@@ -82,7 +82,7 @@ class TreatmentsTest {
     void thePlanIsTheSameWithoutAnIgnoredKey(Treatment treatment) throws IOException {
         String text = Files.readString(FOLDER.resolve(TAKEN));
 
-        assertThat(KeyLines.in(text, treatment.path()).map(line -> text(plan(TAKEN, line.removedFrom(text)))))
+        assertThat(KeyPosition.in(text, treatment.path()).map(line -> text(plan(TAKEN, line.removedFrom(text)))))
                 .isNotEmpty()
                 .containsOnly(text(plan(TAKEN, text)));
     }
@@ -114,7 +114,7 @@ class TreatmentsTest {
     }
 
     private static List<String> linesAndWords(String text, Kind kind) {
-        return of(kind).map(treatment -> KeyLines.in(text, treatment.path().replace(".others", ".hostname"))
+        return of(kind).map(treatment -> KeyPosition.in(text, treatment.path().replace(".others", ".hostname"))
                                 .findFirst()
                                 .map(line -> line.number() + " ")
                                 .orElse("missing: ")
@@ -123,7 +123,7 @@ class TreatmentsTest {
     }
 
     private static Planning plan(String name, String text) {
-        return new Folder(FOLDER, Map.of(name, text), Map.of("KEY", "secret")).plan(name);
+        return new ProjectFolder(FOLDER, Map.of(name, text), Map.of("KEY", "secret")).plan(name);
     }
 
     private static String withRemarks(Planning planning) {

@@ -19,7 +19,7 @@ class ValuesTest {
     private static Planning plan(String yaml, Map<String, String> files) {
         var all = new java.util.TreeMap<>(files);
         all.put("compose.yaml", yaml);
-        return new Folder(NOWHERE, all, Map.of()).plan("shop", "compose.yaml");
+        return new ProjectFolder(NOWHERE, all, Map.of()).plan("shop", "compose.yaml");
     }
 
     private static Planning ofService(String keys) {

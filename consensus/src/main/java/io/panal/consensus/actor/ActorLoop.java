@@ -8,7 +8,7 @@ import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Histogram;
 import io.panal.kernel.time.HostClock;
 import io.panal.kernel.time.Stopwatch;
-import io.panal.kernel.time.Waits;
+import io.panal.kernel.time.StallMonitor;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,25 +54,25 @@ public final class ActorLoop<E, F> implements AutoCloseable {
 
     private final String name;
     private final Actor<E, F> actor;
-    private final Timekeeping<E> timekeeping;
+    private final ClockEvents<E> timekeeping;
     private final Consumer<F> performer;
     private final Consumer<String> broken;
     private final HostClock clock;
-    private final BlockingQueue<Letter<E>> mailbox = new LinkedBlockingQueue<>(EVENTS_MAX);
+    private final BlockingQueue<QueuedEvent<E>> mailbox = new LinkedBlockingQueue<>(EVENTS_MAX);
     /// Bytes that offered events may still take; fair, so that a sender of much cannot keep the others out.
     private final Semaphore room = new Semaphore(OFFERED_BYTES_MAX, true);
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private final Thread thread;
     /// From an event's arrival until the thread takes one, because it may also stand still between two.
-    private final AtomicReference<Optional<Waits.Work>> unread = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<StallMonitor.TrackedOperation>> unread = new AtomicReference<>(Optional.empty());
 
     private final AtomicLong finishedEvents = new AtomicLong();
     private volatile boolean isWaiting;
     private Optional<Histogram> cpuTimes = Optional.empty();
 
     /// @param bytes its share of the room for offered events
-    private record Letter<E>(E event, int bytes, Stopwatch waiting) {
-        Letter(E event, int bytes) {
+    private record QueuedEvent<E>(E event, int bytes, Stopwatch waiting) {
+        QueuedEvent(E event, int bytes) {
             this(event, bytes, Stopwatch.started());
         }
     }
@@ -81,7 +81,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     ///
     /// @param woken creates the event for [Actor#wakeAt]
     /// @param clockJumped creates the event for a host's clock that was changed by the given duration
-    public record Timekeeping<E>(Supplier<E> woken, Function<Duration, E> clockJumped) {}
+    public record ClockEvents<E>(Supplier<E> woken, Function<Duration, E> clockJumped) {}
 
     /// @param name name of the thread
     /// @param performer carries out one effect; must not block
@@ -89,7 +89,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     public ActorLoop(
             String name,
             Actor<E, F> actor,
-            Timekeeping<E> timekeeping,
+            ClockEvents<E> timekeeping,
             Consumer<F> performer,
             Consumer<String> broken) {
         this(name, actor, timekeeping, new HostClock(), performer, broken);
@@ -99,13 +99,13 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     /// clock do not affect.
     public ActorLoop(
             String name, Actor<E, F> actor, Supplier<E> woken, Consumer<F> performer, Consumer<String> broken) {
-        this(name, actor, new Timekeeping<>(woken, _ -> woken.get()), HostClock.steady(), performer, broken);
+        this(name, actor, new ClockEvents<>(woken, _ -> woken.get()), HostClock.steady(), performer, broken);
     }
 
     private ActorLoop(
             String name,
             Actor<E, F> actor,
-            Timekeeping<E> timekeeping,
+            ClockEvents<E> timekeeping,
             HostClock clock,
             Consumer<F> performer,
             Consumer<String> broken) {
@@ -131,7 +131,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
 
     /// Adds an event of this node itself to the mailbox; never blocks.
     public void tell(E event) {
-        add(new Letter<>(event, 0));
+        add(new QueuedEvent<>(event, 0));
     }
 
     /// Adds an event of a client or another node to the mailbox; waits while too many of these are in it. The
@@ -144,7 +144,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         if (hasEnded.get() || !room.tryAcquire(counted, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
             return false;
         }
-        add(new Letter<>(event, counted));
+        add(new QueuedEvent<>(event, counted));
         return true;
     }
 
@@ -163,13 +163,13 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     }
 
     private void endWait() {
-        unread.getAndSet(Optional.empty()).ifPresent(Waits.Work::close);
+        unread.getAndSet(Optional.empty()).ifPresent(StallMonitor.TrackedOperation::close);
     }
 
-    private void add(Letter<E> letter) {
+    private void add(QueuedEvent<E> letter) {
         if (thread.isAlive() && unread.get().isEmpty()) {
-            unread.getAndSet(Optional.of(Waits.beginFor(thread, "a turn", TURN)))
-                    .ifPresent(Waits.Work::close);
+            unread.getAndSet(Optional.of(StallMonitor.beginFor(thread, "a turn", TURN)))
+                    .ifPresent(StallMonitor.TrackedOperation::close);
             if (hasEnded.get()) {
                 endWait();
             }
@@ -184,14 +184,14 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     private void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                Letter<E> letter = next();
+                QueuedEvent<E> letter = next();
                 endWait();
                 HostClock.Reading look = clock.read();
                 if (look.isJump()) {
                     LOG.log(INFO, () -> "clock was set actor=%s by=%s".formatted(name, look.jump()));
                     handle(timekeeping.clockJumped().apply(look.jump()), look.now());
                 }
-                try (var _ = Waits.begin(
+                try (var _ = StallMonitor.begin(
                         name,
                         "a turn",
                         TURN,
@@ -224,7 +224,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
-    private @Nullable Letter<E> next() throws InterruptedException {
+    private @Nullable QueuedEvent<E> next() throws InterruptedException {
         Duration wait = actor.wakeAt()
                 .map(clock::until)
                 .filter(left -> left.compareTo(IDLE_TIMEOUT) < 0)

@@ -100,7 +100,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         return from.plusMillis((long) (life.toMillis() * part));
     }
 
-    /// Checks that a trusted root has signed a statement with [Authority#sign].
+    /// Checks that a trusted root has signed a statement with [CertificateAuthority#sign].
     public boolean isSignedByRoot(String statement, byte[] signed) {
         return roots.stream().anyMatch(root -> isSigned(root.getPublicKey(), statement, signed));
     }

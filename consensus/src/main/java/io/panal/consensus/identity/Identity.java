@@ -51,20 +51,20 @@ public final class Identity {
 
     /// The node's key and certificate, for both ends of a connection.
     public X509ExtendedKeyManager keys() {
-        return new Keys();
+        return new CurrentKeys();
     }
 
     /// For a server: accepts any node of this swarm. Each service checks the role itself.
     public X509ExtendedTrustManager anyNode() {
-        return new Trust(Optional.empty());
+        return new SwarmTrust(Optional.empty());
     }
 
     /// For a client: accepts only managers of this swarm, at any address.
     public X509ExtendedTrustManager managersOnly() {
-        return new Trust(Optional.of(NodeRole.MANAGER));
+        return new SwarmTrust(Optional.of(NodeRole.MANAGER));
     }
 
-    private final class Keys extends X509ExtendedKeyManager {
+    private final class CurrentKeys extends X509ExtendedKeyManager {
         private static final String ALIAS = "node";
 
         @Override
@@ -115,10 +115,10 @@ public final class Identity {
         }
     }
 
-    private final class Trust extends ChainTrust {
+    private final class SwarmTrust extends ChainTrust {
         private final Optional<NodeRole> expected;
 
-        Trust(Optional<NodeRole> expected) {
+        SwarmTrust(Optional<NodeRole> expected) {
             this.expected = expected;
         }
 

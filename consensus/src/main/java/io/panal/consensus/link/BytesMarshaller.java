@@ -14,7 +14,7 @@ final class BytesMarshaller
                 org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.Marshaller<byte[]> {
     @Override
     public InputStream stream(byte[] content) {
-        return new Content(content);
+        return new KnownLengthStream(content);
     }
 
     @Override
@@ -29,9 +29,9 @@ final class BytesMarshaller
         }
     }
 
-    private static final class Content extends ByteArrayInputStream
+    private static final class KnownLengthStream extends ByteArrayInputStream
             implements KnownLength, org.apache.ratis.thirdparty.io.grpc.KnownLength {
-        Content(byte[] content) {
+        KnownLengthStream(byte[] content) {
             super(content);
         }
     }

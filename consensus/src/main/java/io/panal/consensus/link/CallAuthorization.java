@@ -17,7 +17,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /// Checks who may make which call on the managers' port, using the cluster's present state: a removed node's
 /// certificate stays valid for months.
 ///
-/// Calls that are not listed here are refused. [SharedPort] checks the log's own calls.
+/// Calls that are not listed here are refused. `SharedPort` checks the log's own calls.
 final class CallAuthorization implements ServerInterceptor {
     static final Context.Key<Caller> CALLER = Context.key("caller");
 
@@ -79,19 +79,19 @@ final class CallAuthorization implements ServerInterceptor {
             return new ServerCall.Listener<>() {};
         }
         Context known = Context.current().withValue(CALLER, caller);
-        return new Watched<>(
+        return new ReauthorizingListener<>(
                 Contexts.interceptCall(known, call, headers, next), call, () -> refusal(audience, caller.name()));
     }
 
     /// Checks the caller again before each message and before the call is carried out, because its node may
     /// have been
     /// removed since the call began.
-    private static final class Watched<Q> extends SimpleForwardingServerCallListener<Q> {
+    private static final class ReauthorizingListener<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;
         private final Supplier<Optional<Status>> refusal;
         private boolean refused;
 
-        Watched(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call, Supplier<Optional<Status>> refusal) {
+        ReauthorizingListener(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call, Supplier<Optional<Status>> refusal) {
             super(listener);
             this.call = call;
             this.refusal = refusal;

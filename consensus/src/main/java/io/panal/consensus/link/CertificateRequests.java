@@ -26,23 +26,23 @@ public final class CertificateRequests {
     private CertificateRequests() {}
 
     /// The result of a request.
-    public sealed interface Joined {
-        record Admitted(Credentials credentials) implements Joined {}
+    public sealed interface CertificateResult {
+        record Admitted(Credentials credentials) implements CertificateResult {}
 
         /// @param reason reason for the user
-        record Refused(String reason) implements Joined {}
+        record Refused(String reason) implements CertificateResult {}
 
         /// The manager's root is not the token's, so it belongs to another swarm. It has not got the token.
-        record OtherSwarm() implements Joined {}
+        record OtherSwarm() implements CertificateResult {}
 
         /// A server of gRPC without Panal's services answered, as Docker's managers do. It has not got the
         /// token.
-        record OtherProgram() implements Joined {}
+        record OtherProgram() implements CertificateResult {}
 
         /// No manager answered within the limit; the caller may try again.
         ///
         /// @param isPortClosed whether the host refused the last connection
-        record Unanswered(String reason, boolean isPortClosed) implements Joined {}
+        record TimedOut(String reason, boolean isPortClosed) implements CertificateResult {}
     }
 
     /// Asks a manager, and the leader that it names, to admit this node.
@@ -53,19 +53,19 @@ public final class CertificateRequests {
     /// @param manager `host:port`
     /// @param key key for this attempt; repeating a request with the same key gives the same node
     /// @param arrival this node's description; core defines its format
-    public static Joined join(String manager, KeyPair key, JoinToken token, String arrival, Duration limit)
+    public static CertificateResult join(String manager, KeyPair key, JoinToken token, String arrival, Duration limit)
             throws InterruptedException {
         return enroll(manager, key, token, List.of(arrival), limit);
     }
 
     /// Like [#join], for a node that proves with its key and its certificate, which may have expired, who it was.
-    public static Joined rejoin(String manager, Credentials previous, JoinToken token, Duration limit)
+    public static CertificateResult rejoin(String manager, Credentials previous, JoinToken token, Duration limit)
             throws InterruptedException {
         var key = new KeyPair(previous.certificate().getPublicKey(), previous.key());
         return enroll(manager, key, token, List.of("", previous.chainText()), limit);
     }
 
-    private static Joined enroll(String manager, KeyPair key, JoinToken token, List<String> fields, Duration limit)
+    private static CertificateResult enroll(String manager, KeyPair key, JoinToken token, List<String> fields, Duration limit)
             throws InterruptedException {
         byte[] request = LinkProtocol.bytes(out -> {
             LinkProtocol.writeText(out, token.toString());
@@ -77,23 +77,23 @@ public final class CertificateRequests {
         return ask(manager, limit, key, address -> {
             Optional<X509Certificate> root = pinnedRoot(address, token);
             if (root.isEmpty()) {
-                throw new OtherRoot();
+                throw new RootMismatchException();
             }
             X509ExtendedTrustManager trust = PinnedTrust.managersSignedBy(root.get());
             ManagedChannel channel = LinkClient.channel(address, trust);
-            return IssuedCertificate.decode(called(channel, LinkProtocol.ENROLL, request));
+            return AdmissionResponse.decode(called(channel, LinkProtocol.ENROLL, request));
         });
     }
 
     /// Requests this node's next certificate, perhaps with another role.
-    public static Joined renew(String manager, Identity identity, Duration limit) throws InterruptedException {
+    public static CertificateResult renew(String manager, Identity identity, Duration limit) throws InterruptedException {
         KeyPair key = SigningRequest.newKey();
         byte[] request = LinkProtocol.bytes(out -> LinkProtocol.writeText(out, SigningRequest.text(key)));
         return ask(
                 manager,
                 limit,
                 key,
-                address -> IssuedCertificate.decode(
+                address -> AdmissionResponse.decode(
                         called(LinkClient.channel(address, identity), LinkProtocol.RENEW, request)));
     }
 
@@ -103,15 +103,15 @@ public final class CertificateRequests {
         return roots.stream().filter(token::pins).findFirst();
     }
 
-    private static final class OtherRoot extends IOException {
+    private static final class RootMismatchException extends IOException {
         private static final long serialVersionUID = 1;
     }
 
-    private interface Asking {
-        IssuedCertificate at(String address) throws IOException;
+    private interface CertificateCall {
+        AdmissionResponse at(String address) throws IOException;
     }
 
-    private static Joined ask(String manager, Duration limit, KeyPair key, Asking asking) throws InterruptedException {
+    private static CertificateResult ask(String manager, Duration limit, KeyPair key, CertificateCall asking) throws InterruptedException {
         Deadline deadline = Deadline.after(limit);
         String address = manager;
         String description;
@@ -120,34 +120,34 @@ public final class CertificateRequests {
             isPortClosed = false;
             try {
                 switch (asking.at(address)) {
-                    case IssuedCertificate.Granted(String chain, String roots) -> {
-                        return new Joined.Admitted(Credentials.of(key.getPrivate(), chain, roots));
+                    case AdmissionResponse.Granted(String chain, String roots) -> {
+                        return new CertificateResult.Admitted(Credentials.of(key.getPrivate(), chain, roots));
                     }
-                    case IssuedCertificate.Refused(String reason) -> {
-                        return new Joined.Refused(reason);
+                    case AdmissionResponse.Refused(String reason) -> {
+                        return new CertificateResult.Refused(reason);
                     }
-                    case IssuedCertificate.Elsewhere(String leader) -> {
+                    case AdmissionResponse.Elsewhere(String leader) -> {
                         description = "the leader is " + leader;
                         address = leader;
                     }
-                    case IssuedCertificate.Later(String reason) -> description = reason;
+                    case AdmissionResponse.Later(String reason) -> description = reason;
                 }
-            } catch (OtherRoot _) {
-                return new Joined.OtherSwarm();
+            } catch (RootMismatchException _) {
+                return new CertificateResult.OtherSwarm();
             } catch (IOException e) {
                 isPortClosed = SocketFailure.of(e) == SocketFailure.REFUSED;
                 description = String.valueOf(e.getMessage());
                 if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
-                    return new Joined.Refused(description);
+                    return new CertificateResult.Refused(description);
                 }
                 if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
-                    return new Joined.OtherProgram();
+                    return new CertificateResult.OtherProgram();
                 }
                 address = manager;
             }
             Thread.sleep(RETRY_DELAY);
         } while (!deadline.isOver());
-        return new Joined.Unanswered(description, isPortClosed);
+        return new CertificateResult.TimedOut(description, isPortClosed);
     }
 
     private static byte[] called(ManagedChannel channel, String name, byte[] request) throws IOException {

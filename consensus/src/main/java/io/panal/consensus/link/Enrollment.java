@@ -1,6 +1,6 @@
 package io.panal.consensus.link;
 
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.NodeName;
 import java.security.PublicKey;
@@ -54,7 +54,7 @@ public interface Enrollment {
         ///
         /// @param validity the validity from now
         /// @param trusted roots that the node must trust from now on
-        record Admitted(Authority authority, NodeName name, Duration validity, List<X509Certificate> trusted)
+        record Admitted(CertificateAuthority authority, NodeName name, Duration validity, List<X509Certificate> trusted)
                 implements Verdict {
             public Admitted {
                 trusted = List.copyOf(trusted);
@@ -80,9 +80,9 @@ public interface Enrollment {
         /// Another manager leads.
         ///
         /// @param address its `host:port`
-        record Elsewhere(String address) implements Verdict {}
+        record Redirect(String address) implements Verdict {}
 
         /// No decision is possible now, because there is no leader; the node asks again.
-        record Later(String reason) implements Verdict {}
+        record RetryLater(String reason) implements Verdict {}
     }
 }

@@ -1,6 +1,6 @@
 package io.panal.consensus.link;
 
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.Identity;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -13,17 +13,17 @@ public final class Generations {
     private static final long FIRST = 1;
 
     private final Identity identity;
-    private final Supplier<Optional<Authority>> root;
-    private final Supplier<Optional<Authority>> standIn;
+    private final Supplier<Optional<CertificateAuthority>> root;
+    private final Supplier<Optional<CertificateAuthority>> standIn;
     private final LongConsumer outcast;
-    private volatile Optional<Proven> given = Optional.empty();
+    private volatile Optional<CachedProof> given = Optional.empty();
 
-    private static final class Proven {
-        private final Authority root;
+    private static final class CachedProof {
+        private final CertificateAuthority root;
         private final long generation;
         private final byte[] proof;
 
-        Proven(Authority root, long generation, byte[] proof) {
+        CachedProof(CertificateAuthority root, long generation, byte[] proof) {
             this.root = root;
             this.generation = generation;
             this.proof = proof;
@@ -36,8 +36,8 @@ public final class Generations {
     /// @param outcast receives the generation that was created without this manager; must not block
     public Generations(
             Identity identity,
-            Supplier<Optional<Authority>> root,
-            Supplier<Optional<Authority>> standIn,
+            Supplier<Optional<CertificateAuthority>> root,
+            Supplier<Optional<CertificateAuthority>> standIn,
             LongConsumer outcast) {
         this.identity = identity;
         this.root = root;
@@ -55,18 +55,18 @@ public final class Generations {
     ///
     /// Created once for each generation and root.
     byte[] proof(long generation) {
-        Optional<Authority> signer =
+        Optional<CertificateAuthority> signer =
                 generation == FIRST ? Optional.empty() : root.get().or(standIn);
         if (signer.isEmpty()) {
             return new byte[0];
         }
-        Optional<Proven> known =
+        Optional<CachedProof> known =
                 given.filter(proven -> proven.generation == generation).filter(proven -> proven.root == signer.get());
         if (known.isPresent()) {
             return known.get().proof;
         }
         byte[] proof = signer.get().sign(statement(generation));
-        given = Optional.of(new Proven(signer.get(), generation, proof));
+        given = Optional.of(new CachedProof(signer.get(), generation, proof));
         return proof;
     }
 

@@ -8,7 +8,7 @@ import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.Member;
 import io.panal.consensus.log.MemberSet;
 import io.panal.kernel.crypto.Pem;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
@@ -74,8 +74,8 @@ final class LinkCalls {
     ///
     /// A follower asks the leader itself, because the leader's firewall admits only nodes.
     byte[] enroll(Caller caller, byte[] request) throws IOException {
-        IssuedCertificate issued = enrolled(caller.remoteAddress(), request);
-        if (issued instanceof IssuedCertificate.Elsewhere(String leader)) {
+        AdmissionResponse issued = enrolled(caller.remoteAddress(), request);
+        if (issued instanceof AdmissionResponse.Elsewhere(String leader)) {
             try {
                 return managers.relay(leader, caller.remoteAddress(), request).encoded();
             } catch (IOException _) {
@@ -95,7 +95,7 @@ final class LinkCalls {
         return refusal.isPresent() ? refusal.get() : enrolled(address, request).encoded();
     }
 
-    private IssuedCertificate enrolled(String address, byte[] request) throws IOException {
+    private AdmissionResponse enrolled(String address, byte[] request) throws IOException {
         DataInputStream in = LinkProtocol.reader(request);
         String token = LinkProtocol.readText(in);
         String text = LinkProtocol.readText(in);
@@ -106,57 +106,57 @@ final class LinkCalls {
                         enrollment.enroll(new Enrollment.Applicant(key.publicKey(), token, arrival, address, previous)),
                         key,
                         text))
-                .orElseGet(() -> new IssuedCertificate.Refused("the certificate request cannot be read"));
+                .orElseGet(() -> new AdmissionResponse.Refused("the certificate request cannot be read"));
     }
 
     byte[] renew(NodeName peer, byte[] request) throws IOException {
         String text = LinkProtocol.readText(LinkProtocol.reader(request));
         return read(text)
                 .map(key -> issue(renewal(peer), key, text))
-                .orElseGet(() -> new IssuedCertificate.Refused("the certificate request cannot be read"))
+                .orElseGet(() -> new AdmissionResponse.Refused("the certificate request cannot be read"))
                 .encoded();
     }
 
     private Enrollment.Verdict renewal(NodeName peer) {
-        try (var _ = Held.lock(signing)) {
+        try (var _ = HeldLock.lock(signing)) {
             return enrollment.renew(peer);
         }
     }
 
     private Optional<SigningRequest> read(String text) {
-        try (var _ = Held.lock(signing)) {
+        try (var _ = HeldLock.lock(signing)) {
             return SigningRequest.read(text);
         }
     }
 
     private X509Certificate signed(Enrollment.Verdict.Admitted admitted, SigningRequest key) {
-        try (var _ = Held.lock(signing)) {
+        try (var _ = HeldLock.lock(signing)) {
             return admitted.authority().issue(key, admitted.name(), Instant.now(), admitted.validity());
         }
     }
 
-    private IssuedCertificate issue(Enrollment.Verdict verdict, SigningRequest key, String request) {
+    private AdmissionResponse issue(Enrollment.Verdict verdict, SigningRequest key, String request) {
         if (verdict instanceof Enrollment.Verdict.Delegated delegated) {
             return answered(delegated.signing().apply(request, key.publicKey()));
         }
         if (verdict instanceof Enrollment.Verdict.Admitted admitted) {
             X509Certificate certificate = signed(admitted, key);
-            return new IssuedCertificate.Granted(
+            return new AdmissionResponse.Granted(
                     Pem.text(admitted.authority().chain(certificate)), Pem.text(admitted.trusted()));
         }
         return answered(verdict);
     }
 
-    private static IssuedCertificate answered(Enrollment.Verdict verdict) {
+    private static AdmissionResponse answered(Enrollment.Verdict verdict) {
         return switch (verdict) {
             case Enrollment.Verdict.Admitted admitted ->
                 throw new IllegalStateException("nothing was signed for " + admitted.name());
             case Enrollment.Verdict.Delegated _ -> throw new IllegalStateException("the external CA was not asked");
             case Enrollment.Verdict.Signed signed ->
-                new IssuedCertificate.Granted(Pem.text(signed.chain()), Pem.text(signed.trusted()));
-            case Enrollment.Verdict.Refused(String reason) -> new IssuedCertificate.Refused(reason);
-            case Enrollment.Verdict.Elsewhere(String address) -> new IssuedCertificate.Elsewhere(address);
-            case Enrollment.Verdict.Later(String reason) -> new IssuedCertificate.Later(reason);
+                new AdmissionResponse.Granted(Pem.text(signed.chain()), Pem.text(signed.trusted()));
+            case Enrollment.Verdict.Refused(String reason) -> new AdmissionResponse.Refused(reason);
+            case Enrollment.Verdict.Redirect(String address) -> new AdmissionResponse.Elsewhere(address);
+            case Enrollment.Verdict.RetryLater(String reason) -> new AdmissionResponse.Later(reason);
         };
     }
 
@@ -177,15 +177,15 @@ final class LinkCalls {
             return elsewhere(member).encoded();
         }
         if (!member.readBarrier(BARRIER_LIMIT)) {
-            return new IssuedCertificate.Later("this manager is not certain that it leads").encoded();
+            return new AdmissionResponse.Later("this manager is not certain that it leads").encoded();
         }
         if (services.roleOf(peer.nodeId()).filter(NodeRole.MANAGER::equals).isEmpty()) {
-            return new IssuedCertificate.Refused("node %s is not a manager of this swarm".formatted(peer.nodeId()))
+            return new AdmissionResponse.Refused("node %s is not a manager of this swarm".formatted(peer.nodeId()))
                     .encoded();
         }
         String introduction =
                 Base64.getEncoder().encodeToString(member.introduction().encoded());
-        return new IssuedCertificate.Granted(introduction, "").encoded();
+        return new AdmissionResponse.Granted(introduction, "").encoded();
     }
 
     byte[] join(NodeName peer, byte[] request) throws IOException, InterruptedException {
@@ -198,18 +198,18 @@ final class LinkCalls {
         return added(member, services.voteRequested(joiner, in.readInt())).encoded();
     }
 
-    private static IssuedCertificate added(Consensus member, ChangeResult outcome) {
+    private static AdmissionResponse added(Consensus member, ChangeResult outcome) {
         return switch (outcome) {
-            case ChangeResult.Done _ -> new IssuedCertificate.Granted("", "");
+            case ChangeResult.Done _ -> new AdmissionResponse.Granted("", "");
             case ChangeResult.NotLeader _ -> elsewhere(member);
-            case ChangeResult.Failed(String reason) -> new IssuedCertificate.Later(reason);
+            case ChangeResult.Failed(String reason) -> new AdmissionResponse.Later(reason);
         };
     }
 
-    private static IssuedCertificate elsewhere(Consensus member) {
+    private static AdmissionResponse elsewhere(Consensus member) {
         return member.leaderAddress()
-                .<IssuedCertificate>map(IssuedCertificate.Elsewhere::new)
-                .orElse(new IssuedCertificate.Later("the swarm has no leader at the moment"));
+                .<AdmissionResponse>map(AdmissionResponse.Elsewhere::new)
+                .orElse(new AdmissionResponse.Later("the swarm has no leader at the moment"));
     }
 
     /// Tells a former or future manager only this swarm's generation and that it is not a member.

@@ -20,7 +20,7 @@ final class LinkProtocol {
     static final String DOCKERS_SERVICE = "docker.swarmkit.v1.CA";
     /// For callers without a certificate: returns the trusted roots as text.
     static final String ROOTS = "Roots";
-    /// For callers without a certificate: token and certificate request, answered by an [IssuedCertificate].
+    /// For callers without a certificate: token and certificate request, answered by an [AdmissionResponse].
     static final String ENROLL = "Enroll";
     /// For managers: a joining node's address, and its request to [#ENROLL].
     static final String RELAY = "Relay";
@@ -64,11 +64,11 @@ final class LinkProtocol {
     }
 
     /// Writes a record to memory, which cannot fail.
-    interface Writing {
+    interface FieldWriter {
         void to(DataOutputStream out) throws IOException;
     }
 
-    static byte[] bytes(Writing writing) {
+    static byte[] bytes(FieldWriter writing) {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
             writing.to(out);

@@ -87,7 +87,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
         // A few compressed KB could become megabytes in memory, and our clients do not compress.
         builder.decompressorRegistry(DecompressorRegistry.emptyInstance());
         builder.addStreamTracerFactory(new MessageMemory());
-        builder.callExecutor(new OwnThreads());
+        builder.callExecutor(new CallExecutors());
         builder.intercept(authorization);
         builder.addService(definition());
         builder.addService(dockersFirstCall());
@@ -147,16 +147,16 @@ public final class LinkServer implements PortServices, AutoCloseable {
     }
 
     /// Answers a call; an IOException means that the request was wrong.
-    private interface Work {
+    private interface UnaryHandler {
         byte[] respond(Caller caller, byte[] request) throws IOException, InterruptedException;
     }
 
     /// Answers a call of an authenticated node.
-    private interface NamedWork {
+    private interface AuthenticatedHandler {
         byte[] respond(NodeName peer, byte[] request) throws IOException, InterruptedException;
     }
 
-    private static Work named(NamedWork work) {
+    private static UnaryHandler named(AuthenticatedHandler work) {
         return (caller, request) -> work.respond(name(caller), request);
     }
 
@@ -166,7 +166,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
                         () -> new IllegalStateException("a caller without a certificate passed the authorization"));
     }
 
-    private static ServerCallHandler<byte[], byte[]> handler(Work work) {
+    private static ServerCallHandler<byte[], byte[]> handler(UnaryHandler work) {
         return ServerCalls.asyncUnaryCall((request, out) -> {
             Caller caller = CallAuthorization.CALLER.get();
             respond(out, () -> Optional.of(work.respond(caller, request)));
@@ -215,7 +215,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
     /// Our calls may block, so each has a virtual thread; strangers' calls share one thread, and the log's
     /// calls use
     /// Ratis's own.
-    private final class OwnThreads implements ServerCallExecutorSupplier {
+    private final class CallExecutors implements ServerCallExecutorSupplier {
         @Override
         public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
             if (!LinkProtocol.SERVICE.equals(call.getMethodDescriptor().getServiceName())) {

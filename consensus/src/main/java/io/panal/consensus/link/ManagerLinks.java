@@ -37,7 +37,7 @@ public final class ManagerLinks implements AutoCloseable {
 
     private final Identity identity;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
-    private final Set<Forward> forwards = ConcurrentHashMap.newKeySet();
+    private final Set<PendingForward> forwards = ConcurrentHashMap.newKeySet();
     private final Runnable renewed = this::drop;
     private volatile boolean closed;
 
@@ -69,7 +69,7 @@ public final class ManagerLinks implements AutoCloseable {
                 return Optional.empty();
             }
         }
-        var forward = new Forward(leader, Context.ROOT.withCancellation());
+        var forward = new PendingForward(leader, Context.ROOT.withCancellation());
         forwards.add(forward);
         Context previous = forward.context().attach();
         try {
@@ -89,24 +89,24 @@ public final class ManagerLinks implements AutoCloseable {
     /// Passes a request to join on to the leader.
     ///
     /// @param applicant the IP address from which the request came
-    IssuedCertificate relay(String leader, String applicant, byte[] request) throws IOException {
+    AdmissionResponse relay(String leader, String applicant, byte[] request) throws IOException {
         byte[] relayed = LinkProtocol.bytes(out -> {
             LinkProtocol.writeText(out, applicant);
             LinkProtocol.writeBytes(out, request);
         });
-        return IssuedCertificate.decode(call(leader, LinkProtocol.RELAY, relayed, RELAY_LIMIT));
+        return AdmissionResponse.decode(call(leader, LinkProtocol.RELAY, relayed, RELAY_LIMIT));
     }
 
     /// Cancels requests to a former leader, because another manager leads now.
     public void leaderIs(String leader) {
-        for (Forward forward : forwards) {
+        for (PendingForward forward : forwards) {
             if (!forward.leader().equals(leader)) {
                 boolean _ = forward.context().cancel(new IOException("the leader is now " + leader));
             }
         }
     }
 
-    private record Forward(String leader, Context.CancellableContext context) {}
+    private record PendingForward(String leader, Context.CancellableContext context) {}
 
     /// Requests the information that [Consensus#join] needs.
     ///
@@ -123,7 +123,7 @@ public final class ManagerLinks implements AutoCloseable {
     /// @throws IOException if the leader refuses or has not added the node yet, with a message for the user
     public void join(String manager, Consensus joiner, Duration limit) throws IOException, InterruptedException {
         Member self = joiner.self();
-        Request request = () -> {
+        RequestFactory request = () -> {
             joiner.introduceAgain(introduce(manager, limit));
             return LinkProtocol.bytes(out -> {
                 LinkProtocol.writeText(out, self.id());
@@ -135,26 +135,26 @@ public final class ManagerLinks implements AutoCloseable {
     }
 
     /// Creates the request for each attempt.
-    private interface Request {
+    private interface RequestFactory {
         byte[] made() throws IOException, InterruptedException;
     }
 
-    private IssuedCertificate.Granted ask(String manager, String name, Request request, Deadline end)
+    private AdmissionResponse.Granted ask(String manager, String name, RequestFactory request, Deadline end)
             throws IOException, InterruptedException {
         String address = manager;
         String description;
         do {
             try {
-                switch (IssuedCertificate.decode(call(address, name, request.made(), CALL_LIMIT))) {
-                    case IssuedCertificate.Granted granted -> {
+                switch (AdmissionResponse.decode(call(address, name, request.made(), CALL_LIMIT))) {
+                    case AdmissionResponse.Granted granted -> {
                         return granted;
                     }
-                    case IssuedCertificate.Refused(String reason) -> throw new Refusal(reason);
-                    case IssuedCertificate.Elsewhere(String leader) -> {
+                    case AdmissionResponse.Refused(String reason) -> throw new Refusal(reason);
+                    case AdmissionResponse.Elsewhere(String leader) -> {
                         description = "the leader is " + leader;
                         address = leader;
                     }
-                    case IssuedCertificate.Later(String reason) -> {
+                    case AdmissionResponse.Later(String reason) -> {
                         description = reason;
                         address = manager;
                     }

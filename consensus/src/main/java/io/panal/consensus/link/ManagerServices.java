@@ -10,7 +10,7 @@ import java.util.Optional;
 /// Answers other nodes' requests to this manager. Each call has its own virtual thread and may block.
 public interface ManagerServices {
     /// Handles a node that has connected.
-    Reception sessionOpened(NodeSession session);
+    SessionDecision sessionOpened(NodeSession session);
 
     /// Handles a message on an accepted session; calls for one session come one after the other, in order.
     void sessionMessage(NodeSession session, byte[] message);
@@ -37,15 +37,15 @@ public interface ManagerServices {
     boolean isLeading();
 
     /// The decision about a new session.
-    sealed interface Reception {
-        record Accepted() implements Reception {}
+    sealed interface SessionDecision {
+        record Accepted() implements SessionDecision {}
 
         /// Another manager leads.
         ///
         /// @param address its `host:port`
-        record Elsewhere(String address) implements Reception {}
+        record Redirect(String address) implements SessionDecision {}
 
         /// @param reason reason for the node, which tries another manager or waits
-        record Refused(String reason) implements Reception {}
+        record Refused(String reason) implements SessionDecision {}
     }
 }

@@ -30,7 +30,7 @@ final class MessageMemory extends ServerStreamTracer.Factory {
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-        return method.startsWith(LinkProtocol.SERVICE + "/") ? new Call() : new ServerStreamTracer() {};
+        return method.startsWith(LinkProtocol.SERVICE + "/") ? new CallTracer() : new ServerStreamTracer() {};
     }
 
     /// Charges the account even if it is full: other work must yield, so that no tenant can end a node's session.
@@ -41,7 +41,7 @@ final class MessageMemory extends ServerStreamTracer.Factory {
     }
 
     /// gRPC calls this for one message after the other, and then once for the end.
-    private final class Call extends ServerStreamTracer {
+    private final class CallTracer extends ServerStreamTracer {
         /// Empty for callers without a certificate, whose connections have other limits.
         private Optional<String> node = Optional.empty();
 

@@ -6,8 +6,8 @@ import io.panal.consensus.identity.CertificateFiles;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeRole;
-import io.panal.consensus.identity.TlsFacts;
-import io.panal.consensus.link.CertificateRequests.Joined;
+import io.panal.consensus.identity.TlsInfos;
+import io.panal.consensus.link.CertificateRequests.CertificateResult;
 import io.panal.core.agent.Assignments;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Node;
@@ -38,7 +38,7 @@ public final class NodeKeys {
 
     public NodeFacts.Keys facts(Assignments.Trust desired, boolean canIssue) {
         Credentials credentials = identity.credentials();
-        Node.TlsInfo present = TlsFacts.of(credentials);
+        Node.TlsInfo present = TlsInfos.of(credentials);
         return new NodeFacts.Keys(
                 credentials.name().role() == NodeRole.MANAGER ? Node.Role.MANAGER : Node.Role.WORKER,
                 new NodeFacts.Validity(
@@ -55,11 +55,11 @@ public final class NodeKeys {
     /// @param role a certificate for another one is not used: the manager may be a deposed leader
     public void request(String manager, NodeRole role) throws IOException, InterruptedException {
         switch (CertificateRequests.renew(manager, identity, Duration.ZERO)) {
-            case Joined.Admitted(Credentials given) when given.name().role() == role -> use(given);
-            case Joined.Admitted _ -> throw new IOException("the leader has another role for it");
-            case Joined.Refused(String reason) -> throw new IOException(reason);
-            case Joined.Unanswered(String reason, boolean _) -> throw new IOException(reason);
-            case Joined.OtherSwarm _, Joined.OtherProgram _ -> throw new IOException(manager + " is no manager");
+            case CertificateResult.Admitted(Credentials given) when given.name().role() == role -> use(given);
+            case CertificateResult.Admitted _ -> throw new IOException("the leader has another role for it");
+            case CertificateResult.Refused(String reason) -> throw new IOException(reason);
+            case CertificateResult.TimedOut(String reason, boolean _) -> throw new IOException(reason);
+            case CertificateResult.OtherSwarm _, CertificateResult.OtherProgram _ -> throw new IOException(manager + " is no manager");
         }
     }
 

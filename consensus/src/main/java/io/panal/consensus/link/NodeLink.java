@@ -133,7 +133,7 @@ public final class NodeLink implements AutoCloseable {
                 continue;
             }
             for (int jump = 0; jump < REDIRECTIONS_MAX && next.isPresent() && !closed; jump++) {
-                Outcome outcome = attempt(next.get());
+                AttemptResult outcome = attempt(next.get());
                 lasted = lasted.plus(outcome.lasted());
                 next = outcome.elsewhere();
             }
@@ -164,9 +164,9 @@ public final class NodeLink implements AutoCloseable {
     /// The result of one attempt.
     ///
     /// @param lasted how long its session was open; zero if it was refused
-    private record Outcome(Duration lasted, Optional<String> elsewhere) {}
+    private record AttemptResult(Duration lasted, Optional<String> elsewhere) {}
 
-    private Outcome attempt(String address) {
+    private AttemptResult attempt(String address) {
         ManagedChannel channel = LinkClient.channel(dialAddress.apply(address), identity);
         ClientStream stream = LinkClient.stream(channel, LinkProtocol.SESSION);
         try (stream) {
@@ -176,7 +176,7 @@ public final class NodeLink implements AutoCloseable {
         }
     }
 
-    private Outcome serve(ManagedChannel channel, ClientStream stream, String address) {
+    private AttemptResult serve(ManagedChannel channel, ClientStream stream, String address) {
         boolean connected = false;
         boolean isLost = false;
         Stopwatch since = Stopwatch.started();
@@ -225,7 +225,7 @@ public final class NodeLink implements AutoCloseable {
             LOG.log(System.Logger.Level.INFO, "could not open a session manager=" + address + " reason=" + reason);
             refused = reason;
         }
-        return new Outcome(connected ? since.elapsed() : Duration.ZERO, elsewhere);
+        return new AttemptResult(connected ? since.elapsed() : Duration.ZERO, elsewhere);
     }
 
     private void respond(ManagedChannel channel, Frame.Open open) {

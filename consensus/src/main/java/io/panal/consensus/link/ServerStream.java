@@ -1,6 +1,6 @@
 package io.panal.consensus.link;
 
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -65,7 +65,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     }
 
     private void forgetWaiting() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             nodesWaitingBytes.addAndGet(-waitingBytes);
             waitingMessages = 0;
             waitingBytes = 0;
@@ -74,7 +74,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     /// Waits until [#receive] would not wait.
     void awaitMessage() throws InterruptedException {
-        try (var _ = Held.lockInterruptibly(lock)) {
+        try (var _ = HeldLock.lockInterruptibly(lock)) {
             while (received.isEmpty() && !peerEnded && broken == null) {
                 changed.await();
             }
@@ -93,7 +93,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     @Override
     public Optional<byte[]> receive() throws IOException, InterruptedException {
-        try (var _ = Held.lockInterruptibly(lock)) {
+        try (var _ = HeldLock.lockInterruptibly(lock)) {
             awaitMessage();
             byte[] message = received.poll();
             if (message != null) {
@@ -111,7 +111,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     @Override
     public void send(byte[] message) throws IOException, InterruptedException {
-        try (var _ = Held.lockInterruptibly(lock)) {
+        try (var _ = HeldLock.lockInterruptibly(lock)) {
             while (broken == null && !selfEnded && !out.isReady()) {
                 changed.await();
             }
@@ -122,7 +122,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     /// Sends without waiting. Returns false if the stream has ended, or is aborted now because too much is waiting.
     boolean offer(byte[] message) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             if (broken != null || selfEnded) {
                 return false;
             }
@@ -143,7 +143,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     // A gRPC server that completes its side ends the whole call, so the end of our side is a message.
     @Override
     public void end() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             if (broken == null && !selfEnded) {
                 selfEnded = true;
                 out.onNext(LinkProtocol.END);
@@ -162,7 +162,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     @Override
     public void close() {
         boolean isEarly;
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             isEarly = !peerEnded && broken == null;
             if (isEarly && !selfEnded) {
                 fail(Status.ABORTED.withDescription("closed"));
@@ -179,7 +179,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     @Override
     public void onNext(byte[] message) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             received.add(message);
             changed.signalAll();
         }
@@ -192,7 +192,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     @Override
     public void onCompleted() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             peerEnded = true;
             complete();
             changed.signalAll();
@@ -207,13 +207,13 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     }
 
     private void ready() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             changed.signalAll();
         }
     }
 
     private void broke(String reason) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             if (broken == null) {
                 broken = reason;
             }
@@ -223,7 +223,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     }
 
     private void fail(Status status) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             if (broken == null && !completed) {
                 completed = true;
                 out.onError(new StatusRuntimeException(status));

@@ -1,7 +1,7 @@
 package io.panal.consensus.link;
 
 import io.panal.consensus.identity.NodeName;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,20 +27,20 @@ final class Sessions {
 
     private final ManagerServices services;
     private final Set<Session> open = ConcurrentHashMap.newKeySet();
-    private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
-    private final Map<String, Share> shares = new ConcurrentHashMap<>();
+    private final Map<String, PendingStream> awaited = new ConcurrentHashMap<>();
+    private final Map<String, NodeQuota> shares = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     /// What the sessions of one node share, so that more sessions get no more memory.
     ///
     /// @param turn held while a message is handled: decoding takes several times its size
-    private record Share(int sessions, ReentrantLock turn, AtomicLong waitingBytes) {
-        Share plus(int more) {
-            return new Share(sessions + more, turn, waitingBytes);
+    private record NodeQuota(int sessions, ReentrantLock turn, AtomicLong waitingBytes) {
+        NodeQuota plus(int more) {
+            return new NodeQuota(sessions + more, turn, waitingBytes);
         }
     }
 
-    private record Awaited(String nodeId, CompletableFuture<ServerStream> stream) {}
+    private record PendingStream(String nodeId, CompletableFuture<ServerStream> stream) {}
 
     Sessions(ManagerServices services, Executor threads) {
         this.services = services;
@@ -48,8 +48,8 @@ final class Sessions {
 
     /// Serves one session until its end, on the session's own thread.
     void run(NodeName peer, String remoteAddress, ServerStream stream) {
-        Share share = shares.merge(
-                peer.nodeId(), new Share(1, new ReentrantLock(), new AtomicLong()), (known, _) -> known.plus(1));
+        NodeQuota share = shares.merge(
+                peer.nodeId(), new NodeQuota(1, new ReentrantLock(), new AtomicLong()), (known, _) -> known.plus(1));
         try {
             if (share.sessions() > SESSIONS_PER_NODE) {
                 stream.abort("this node has %d sessions already".formatted(SESSIONS_PER_NODE));
@@ -77,7 +77,7 @@ final class Sessions {
             accepted = received(session);
             while (accepted) {
                 stream.awaitMessage();
-                try (var _ = Held.lockInterruptibly(turn)) {
+                try (var _ = HeldLock.lockInterruptibly(turn)) {
                     Optional<byte[]> message = stream.receive();
                     if (message.isEmpty()) {
                         break;
@@ -105,15 +105,15 @@ final class Sessions {
             return false;
         }
         return switch (services.sessionOpened(session)) {
-            case ManagerServices.Reception.Accepted _ -> {
+            case ManagerServices.SessionDecision.Accepted _ -> {
                 session.welcome();
                 yield true;
             }
-            case ManagerServices.Reception.Elsewhere(String address) -> {
+            case ManagerServices.SessionDecision.Redirect(String address) -> {
                 session.sendFrame(new Frame.GoTo(address, "another manager leads"));
                 yield false;
             }
-            case ManagerServices.Reception.Refused(String reason) -> {
+            case ManagerServices.SessionDecision.Refused(String reason) -> {
                 session.sendFrame(new Frame.GoTo("", reason));
                 yield false;
             }
@@ -125,7 +125,7 @@ final class Sessions {
         try {
             String number =
                     LinkProtocol.readText(LinkProtocol.reader(stream.receive().orElse(new byte[0])));
-            Awaited waiting = awaited.remove(number);
+            PendingStream waiting = awaited.remove(number);
             if (waiting == null || !waiting.nodeId().equals(peer.nodeId())) {
                 stream.abort("no request waits for this stream");
             } else if (!waiting.stream().complete(stream)) {
@@ -174,7 +174,7 @@ final class Sessions {
 
         // Sends the welcome first, and then the messages that the manager queued while it was accepting the session.
         void welcome() {
-            try (var _ = Held.lock(held)) {
+            try (var _ = HeldLock.lock(held)) {
                 boolean _ = sendFrame(new Frame.Welcome());
                 early.forEach(this::sendFrame);
                 early.clear();
@@ -183,7 +183,7 @@ final class Sessions {
         }
 
         private boolean sendOnceWelcome(Frame frame) {
-            try (var _ = Held.lock(held)) {
+            try (var _ = HeldLock.lock(held)) {
                 return welcomed ? sendFrame(frame) : early.add(frame);
             }
         }
@@ -196,7 +196,7 @@ final class Sessions {
         public ByteStream open(String kind, byte[] request) throws IOException, InterruptedException {
             String number = UUID.randomUUID().toString();
             var future = new CompletableFuture<ServerStream>();
-            awaited.put(number, new Awaited(peer.nodeId(), future));
+            awaited.put(number, new PendingStream(peer.nodeId(), future));
             try {
                 if (!sendOnceWelcome(new Frame.Open(number, kind))) {
                     throw new IOException("node " + peer.nodeId() + " is not connected");

@@ -36,7 +36,7 @@ class CheckedSender extends GrpcLogAppender {
 
     CheckedSender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
         super(leader, state, follower);
-        events = ((HostedState) leader.getStateMachine()).events();
+        events = ((RatisStateMachine) leader.getStateMachine()).events();
     }
 
     /// A joining member without a sender would count as complete, so its addition ends at once.

@@ -48,12 +48,12 @@ public final class Consensus implements AutoCloseable {
     private final RaftGroupId group;
     private final Generation generation;
     private final ClientId client = ClientId.randomId();
-    private final CommitNotes notes = new CommitNotes();
-    private final EngineThreads threads = new EngineThreads();
-    private final HostedState machine;
+    private final CommitPiggybacking notes = new CommitPiggybacking();
+    private final RatisThreadGroup threads = new RatisThreadGroup();
+    private final RatisStateMachine machine;
     private final RaftServer server;
     private final MemberWatch watch;
-    private final DiskRoom room;
+    private final LogDiskSpace room;
     private final MemberChanges changes;
     private final Submissions submissions;
     private final LeadershipProofs proofs;
@@ -75,7 +75,7 @@ public final class Consensus implements AutoCloseable {
     /// Creates a new log of a later [#generation], for a swarm that is restored.
     public static Consensus bootstrap(
             ConsensusSettings settings, StateAndListener hosted, SecurePort port, long generation) throws IOException {
-        new DiskRoom(settings.directory()).refuseShortage();
+        new LogDiskSpace(settings.directory()).refuseShortage();
         if (Files.exists(settings.log())) {
             throw new IOException(settings.log() + " holds a log already");
         }
@@ -83,7 +83,7 @@ public final class Consensus implements AutoCloseable {
         if (generation > 1) {
             new Generation(generation).save(settings);
         }
-        var consensus = new Consensus(settings, keys, hosted, port, Entry.ALONE);
+        var consensus = new Consensus(settings, keys, hosted, port, StartMode.ALONE);
         consensus.start();
         return consensus;
     }
@@ -95,9 +95,9 @@ public final class Consensus implements AutoCloseable {
     /// @throws IOException also if the port is in use
     public static Consensus restart(ConsensusSettings settings, StateAndListener hosted, SecurePort port)
             throws IOException {
-        new DiskRoom(settings.directory()).refuseShortage();
+        new LogDiskSpace(settings.directory()).refuseShortage();
         LogCheck.verify(settings);
-        var consensus = new Consensus(settings, KeyRing.load(settings), hosted, port, Entry.AGAIN);
+        var consensus = new Consensus(settings, KeyRing.load(settings), hosted, port, StartMode.AGAIN);
         consensus.start();
         return consensus;
     }
@@ -106,12 +106,12 @@ public final class Consensus implements AutoCloseable {
     public static Consensus join(
             ConsensusSettings settings, JoiningInformation introduction, StateAndListener hosted, SecurePort port)
             throws IOException {
-        new DiskRoom(settings.directory()).refuseShortage();
+        new LogDiskSpace(settings.directory()).refuseShortage();
         FileTrees.delete(settings.directory());
         try {
             KeyRing keys = KeyRing.begin(settings, introduction.keys());
             new Generation(introduction.generation()).save(settings);
-            var consensus = new Consensus(settings, keys, hosted, port, new Entry(false, introduction.members()));
+            var consensus = new Consensus(settings, keys, hosted, port, new StartMode(false, introduction.members()));
             introduction.addresses().forEach(consensus::hearAddress);
             consensus.start();
             return consensus;
@@ -195,18 +195,18 @@ public final class Consensus implements AutoCloseable {
     ///
     /// @param alone whether this member creates a new log
     /// @param introduced the members when this one joined; empty if unknown
-    private record Entry(boolean alone, Set<String> introduced) {
-        static final Entry ALONE = new Entry(true, Set.of());
-        static final Entry AGAIN = new Entry(false, Set.of());
+    private record StartMode(boolean alone, Set<String> introduced) {
+        static final StartMode ALONE = new StartMode(true, Set.of());
+        static final StartMode AGAIN = new StartMode(false, Set.of());
     }
 
-    private Consensus(ConsensusSettings settings, KeyRing keys, StateAndListener hosted, SecurePort port, Entry entry)
+    private Consensus(ConsensusSettings settings, KeyRing keys, StateAndListener hosted, SecurePort port, StartMode entry)
             throws IOException {
-        EngineDefaults.use();
+        RatisProcessDefaults.use();
         this.settings = settings;
         this.keys = keys;
         retention = settings.retention();
-        room = new DiskRoom(settings.directory());
+        room = new LogDiskSpace(settings.directory());
         addressBook = new AddressBook(settings.addresses());
         addressBook.put(settings.nodeId(), settings.advertised());
         self = RaftPeerId.valueOf(MemberFiles.memberId(settings));
@@ -218,7 +218,7 @@ public final class Consensus implements AutoCloseable {
                 node -> addressBook.address(node).isPresent(),
                 hosted.listener()::unknownManagerCalled);
         MemberNames.use(addressBook);
-        machine = new HostedState(hosted.state(), keys, watch, this::retention);
+        machine = new RatisStateMachine(hosted.state(), keys, watch, this::retention);
         var builder = RaftServer.newBuilder()
                 .setServerId(self)
                 .setThreadGroup(threads)
@@ -614,7 +614,7 @@ public final class Consensus implements AutoCloseable {
         return snapshots;
     }
 
-    EngineThreads threads() {
+    RatisThreadGroup threads() {
         return threads;
     }
 
@@ -629,7 +629,7 @@ public final class Consensus implements AutoCloseable {
 
     /// Handles another manager's list of members; believed if that manager is a member as far as this one knows.
     public void hear(String nodeId, MemberSet said) {
-        LogAdmission.Known known = known();
+        LogAdmission.LocalMembers known = known();
         if (known.nodes().contains(new Id<Node>(nodeId))) {
             access.hear(said);
             if (known.isIn() && said.index() > known.index() && !said.members().contains(self.toString())) {
@@ -643,11 +643,11 @@ public final class Consensus implements AutoCloseable {
         return known().nodes().contains(new Id<Node>(nodeId));
     }
 
-    private LogAdmission.Known known() {
+    private LogAdmission.LocalMembers known() {
         return division().map(division -> MemberList.known(division, leader())).orElse(MemberList.NOBODY);
     }
 
-    private final class Callers implements SharedPort.Callers {
+    private final class Callers implements SharedPort.RaftCallHooks {
         @Override
         public boolean admits(String nodeId) {
             return access.admits(nodeId, known());

@@ -20,15 +20,15 @@ public final class DataKeys {
     /// Older keys are dropped: what they encrypted was deleted long ago.
     private static final int KEPT = 100;
 
-    private final TreeMap<Integer, Held> keys;
+    private final TreeMap<Integer, DataKey> keys;
     private final int used;
     private final int settled;
 
     /// @param purpose why the key was created: another number requests another key; 0 for a swarm without
     ///   autolock
-    private record Held(EncryptionKey key, long purpose) {}
+    private record DataKey(EncryptionKey key, long purpose) {}
 
-    private DataKeys(Map<Integer, Held> keys, int used, int settled) {
+    private DataKeys(Map<Integer, DataKey> keys, int used, int settled) {
         this.keys = new TreeMap<>(keys);
         this.used = used;
         this.settled = settled;
@@ -39,13 +39,13 @@ public final class DataKeys {
 
     /// Creates the first key.
     public static DataKeys create() {
-        return new DataKeys(Map.of(1, new Held(EncryptionKey.fresh(), 0)), 1, 1);
+        return new DataKeys(Map.of(1, new DataKey(EncryptionKey.fresh(), 0)), 1, 1);
     }
 
     /// Adds a key that is not used yet; changes nothing if it is already there.
     DataKeys knowing(int id, EncryptionKey key, long purpose) {
         var more = new TreeMap<>(keys);
-        more.putIfAbsent(id, new Held(key, purpose));
+        more.putIfAbsent(id, new DataKey(key, purpose));
         return new DataKeys(more, used, settled);
     }
 
@@ -87,7 +87,7 @@ public final class DataKeys {
     ///
     /// @throws IOException if the bytes have another format
     public static DataKeys decode(byte[] encoded) throws IOException {
-        var keys = new TreeMap<Integer, Held>();
+        var keys = new TreeMap<Integer, DataKey>();
         try (var in = new DataInputStream(new ByteArrayInputStream(encoded))) {
             int used = in.readInt();
             int settled = in.readInt();
@@ -95,7 +95,7 @@ public final class DataKeys {
             for (int i = 0; i < count; i++) {
                 int id = in.readInt();
                 long purpose = in.readLong();
-                keys.put(id, new Held(EncryptionKey.decode(in.readNBytes(EncryptionKey.BYTES)), purpose));
+                keys.put(id, new DataKey(EncryptionKey.decode(in.readNBytes(EncryptionKey.BYTES)), purpose));
             }
             if (!keys.containsKey(used)) {
                 throw new IOException("no data key");
@@ -150,7 +150,7 @@ public final class DataKeys {
     }
 
     private EncryptionKey held(int id) {
-        Held held = keys.get(id);
+        DataKey held = keys.get(id);
         if (held == null) {
             throw new IllegalStateException("data key %d is not held".formatted(id));
         }

@@ -89,26 +89,26 @@ final class Elections implements AutoCloseable {
     }
 
     void voteAsked(String nodeId) {
-        loop.tell(new Candidacy.VoteAsked(new Id<>(nodeId)));
+        loop.tell(new Candidacy.VoteRequested(new Id<>(nodeId)));
     }
 
     /// Returns when this member has probed its leader, so that Ratis answers the pre-vote with that knowledge.
     void preVoteAsked(String nodeId) {
         CountDownLatch decided = preVotes.get();
-        loop.tell(new Candidacy.PreVoteAsked(new Id<>(nodeId)));
+        loop.tell(new Candidacy.PreVoteRequested(new Id<>(nodeId)));
         Interrupts.runOrReturn(() -> decided.await(PRE_VOTE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     void greeted(String nodeId) {
-        loop.tell(new Candidacy.Greeted(new Id<>(nodeId)));
+        loop.tell(new Candidacy.PeerStarted(new Id<>(nodeId)));
     }
 
     private void perform(Candidacy.Effect effect) {
         switch (effect) {
-            case Candidacy.Look _ -> look();
+            case Candidacy.QueryRaftStatus _ -> look();
             case Candidacy.ProbeLeader(Id<Node> node) ->
                 Thread.ofVirtual().name("probe").start(() -> loop.tell(new Candidacy.LeaderProbed(node, probe(node))));
-            case Candidacy.Forget(Id<Node> leader) ->
+            case Candidacy.ForgetLeader(Id<Node> leader) ->
                 division.get().ifPresent(server -> RatisInternals.forgetLeader(server, leader.value()));
             case Candidacy.RespondToPreVotes _ ->
                 preVotes.getAndSet(new CountDownLatch(1)).countDown();
@@ -120,22 +120,22 @@ final class Elections implements AutoCloseable {
         }
     }
 
-    private Candidacy.Seen seen() {
+    private Candidacy.RaftStatus seen() {
         return division.get().map(Elections::seen).orElseGet(Elections::nothing);
     }
 
-    private static Candidacy.Seen nothing() {
-        return new Candidacy.Seen(Candidacy.Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
+    private static Candidacy.RaftStatus nothing() {
+        return new Candidacy.RaftStatus(Candidacy.Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
     }
 
-    private static Candidacy.Seen seen(RaftServer.Division division) {
+    private static Candidacy.RaftStatus seen(RaftServer.Division division) {
         DivisionInfo info = division.getInfo();
         if (!info.getLifeCycleState().isRunning()) {
             return nothing();
         }
         Optional<Id<Node>> leader = Optional.ofNullable(info.getLeaderId()).map(Elections::node);
         long silence = info.getRoleInfoProto().getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
-        return new Candidacy.Seen(
+        return new Candidacy.RaftStatus(
                 role(info),
                 leader,
                 leader.isPresent() ? Duration.ofMillis(silence) : Duration.ZERO,
@@ -156,20 +156,20 @@ final class Elections implements AutoCloseable {
     }
 
     /// Tries to connect to a node's port: its kernel answers even if the process is busy.
-    private Candidacy.Response probe(Id<Node> node) {
+    private Candidacy.ProbeResult probe(Id<Node> node) {
         Optional<String> place = address.apply(node.value());
         if (place.isEmpty()) {
-            return Candidacy.Response.SILENT;
+            return Candidacy.ProbeResult.SILENT;
         }
         try (Socket probe = new Socket()) {
             probe.connect(MemberNames.socketAddress(place.get()), PROBE_MILLIS);
-            return Candidacy.Response.LISTENS;
+            return Candidacy.ProbeResult.LISTENS;
         } catch (ConnectException refused) {
             LOG.log(INFO, () -> "leader refuses connections node=%s reason=%s".formatted(node, refused.getMessage()));
-            return Candidacy.Response.REFUSES;
+            return Candidacy.ProbeResult.REFUSES;
         } catch (IOException silent) {
             LOG.log(INFO, () -> "leader silent node=%s reason=%s".formatted(node, silent.getMessage()));
-            return Candidacy.Response.SILENT;
+            return Candidacy.ProbeResult.SILENT;
         }
     }
 

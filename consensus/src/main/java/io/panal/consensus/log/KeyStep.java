@@ -72,7 +72,7 @@ sealed interface KeyStep {
                     ? new byte[0]
                     : entry.getStateMachineLogEntry().getLogData().toByteArray();
             if (keys.canOpen(sealed)) {
-                ByteBuffer content = ByteBuffer.wrap(keys.open(sealed, HostedState.ENTRY));
+                ByteBuffer content = ByteBuffer.wrap(keys.open(sealed, RatisStateMachine.ENTRY));
                 if (Proposal.isKeys(content) && Proposal.step(content) instanceof Know told) {
                     keys = told.applied(keys);
                 }

@@ -30,7 +30,7 @@ final class LogAccess {
         return ids;
     }
 
-    boolean admits(String nodeId, LogAdmission.Known known) {
+    boolean admits(String nodeId, LogAdmission.LocalMembers known) {
         LogAdmission.Verdict verdict;
         synchronized (this) {
             verdict = admission.called(new Id<>(nodeId), known, wasEverMember.test(nodeId), now());
@@ -49,7 +49,7 @@ final class LogAccess {
     synchronized void hear(MemberSet said) {
         Set<Id<Node>> nodes = new TreeSet<>();
         said.members().forEach(member -> nodes.add(new Id<>(Member.nodeOf(member))));
-        admission.hear(new LogAdmission.Said(said.index(), nodes), now());
+        admission.hear(new LogAdmission.PeerMembers(said.index(), nodes), now());
     }
 
     private Instant now() {

@@ -85,11 +85,11 @@ final class MemberChanges {
         MembershipChange.Event event = seen();
         while (true) {
             switch (change.on(event, Instant.EPOCH.plus(since.elapsed())).getFirst()) {
-                case MembershipChange.Look _ -> event = seen();
+                case MembershipChange.ListMembers _ -> event = seen();
                 case MembershipChange.Replace(var present, var desired) -> event = replaced(present, desired, joining);
                 case MembershipChange.Pause(Duration pause) -> {
                     Thread.sleep(pause);
-                    event = new MembershipChange.Paused();
+                    event = new MembershipChange.PauseEnded();
                 }
                 case MembershipChange.End(MembershipChange.Event outcome) -> {
                     return change(outcome);
@@ -102,7 +102,7 @@ final class MemberChanges {
         RaftServer.Division division = division();
         Optional<MemberSet> settled = MemberList.membership(division);
         if (settled.isPresent()) {
-            return new MembershipChange.Seen(
+            return new MembershipChange.MembersListed(
                     settled.get().members().stream().map(MemberId::parse).toList());
         }
         DivisionInfo info = division.getInfo();
@@ -165,7 +165,7 @@ final class MemberChanges {
             case MembershipChange.Failed(String reason) -> new ChangeResult.Failed(reason);
             case MembershipChange.KeyMissing _ ->
                 new ChangeResult.Failed("the node must receive the newest data key first");
-            case MembershipChange.Seen _, MembershipChange.Paused _ ->
+            case MembershipChange.MembersListed _, MembershipChange.PauseEnded _ ->
                 throw new IllegalStateException("no outcome: " + outcome);
         };
     }

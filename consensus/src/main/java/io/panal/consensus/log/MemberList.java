@@ -19,7 +19,7 @@ import org.apache.ratis.server.RaftServer;
 /// Reads the list of members from a member's log.
 final class MemberList {
     /// For a member without a log.
-    static final LogAdmission.Known NOBODY = new LogAdmission.Known(-1, Set.of(), false, 0, Optional.empty());
+    static final LogAdmission.LocalMembers NOBODY = new LogAdmission.LocalMembers(-1, Set.of(), false, 0, Optional.empty());
 
     private MemberList() {}
 
@@ -35,7 +35,7 @@ final class MemberList {
     /// Includes members that are being added or removed.
     ///
     /// @param leader the node that this member follows now
-    static LogAdmission.Known known(RaftServer.Division division, Optional<String> leader) {
+    static LogAdmission.LocalMembers known(RaftServer.Division division, Optional<String> leader) {
         RaftConfiguration now = division.getRaftConf();
         Set<Id<Node>> nodes = new TreeSet<>();
         for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
@@ -44,7 +44,7 @@ final class MemberList {
                             nodes.add(new Id<>(Member.nodeOf(peer.getId().toString()))));
         }
         boolean isIn = now.getPeer(division.getId()) != null;
-        return new LogAdmission.Known(
+        return new LogAdmission.LocalMembers(
                 now.getLogEntryIndex(), nodes, isIn, now.getCurrentPeers().size(), leader.map(Id::new));
     }
 

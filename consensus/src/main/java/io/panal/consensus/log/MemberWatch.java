@@ -29,7 +29,7 @@ final class MemberWatch implements MemberEvents {
     private final Consensus consensus;
     private final ConsensusSettings settings;
     private final ConsensusListener listener;
-    private final DiskRoom room;
+    private final LogDiskSpace room;
     private final LogExtent extent;
     private final LastAppend lastAppend = new LastAppend();
     private final FlushWatch flushes;
@@ -54,7 +54,7 @@ final class MemberWatch implements MemberEvents {
         this.consensus = consensus;
         this.settings = settings;
         this.listener = listener;
-        this.room = new DiskRoom(settings.directory());
+        this.room = new LogDiskSpace(settings.directory());
         extent = new LogExtent(settings.extent());
         flushes = new FlushWatch(consensus);
         watch = LastingThreads.platform("consensus-watch").unstarted(this::check);

@@ -23,7 +23,7 @@ public final class NoMetrics extends MetricRegistries {
 
     @Override
     public RatisMetricRegistry create(MetricRegistryInfo name) {
-        return new Unread(name);
+        return new NoOpRegistry(name);
     }
 
     @Override
@@ -59,7 +59,7 @@ public final class NoMetrics extends MetricRegistries {
     public void enableConsoleReporter(TimeDuration period) {}
 
     /// A registry that is also each of its counters and timers.
-    private record Unread(MetricRegistryInfo getMetricRegistryInfo)
+    private record NoOpRegistry(MetricRegistryInfo getMetricRegistryInfo)
             implements RatisMetricRegistry, LongCounter, Timekeeper, Timekeeper.Context {
         @Override
         public Timekeeper timer(String name) {

@@ -34,7 +34,7 @@ final class PortClients {
 
     private final InstantSource time;
     private final Budget strangers = new Budget(STRANGERS_MAX);
-    private final Map<String, Allowance> allowances = new Remembered();
+    private final Map<String, Allowance> allowances = new AllowanceCache();
     private final Map<String, Integer> nodes = new HashMap<>();
 
     /// How many handshakes an address may still begin.
@@ -55,10 +55,10 @@ final class PortClients {
         }
     }
 
-    private static final class Remembered extends LinkedHashMap<String, Allowance> {
+    private static final class AllowanceCache extends LinkedHashMap<String, Allowance> {
         private static final long serialVersionUID = 1L;
 
-        Remembered() {
+        AllowanceCache() {
             super(16, 0.75f, true);
         }
 

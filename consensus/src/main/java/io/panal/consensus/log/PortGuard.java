@@ -48,8 +48,8 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler calls) {
         ChannelHandler handshake = tls.newHandler(calls);
-        var watch = new Watch();
-        calls.decoder().frameListener(watch.new Calls(calls.decoder().frameListener()));
+        var watch = new ConnectionLimiter();
+        calls.decoder().frameListener(watch.new CallLimiter(calls.decoder().frameListener()));
         return new ChannelHandlerAdapter() {
             @Override
             public void handlerAdded(ChannelHandlerContext here) {
@@ -65,16 +65,16 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
     }
 
     /// The first handler, which sees incoming data still encrypted.
-    private final class Watch extends ChannelInboundHandlerAdapter {
+    private final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
         private Optional<PortClients.Client> client = Optional.empty();
         private boolean isStranger = true;
         private long bytes;
 
         /// Counts calls before gRPC sees them. After the error, Netty parses nothing more of the connection.
-        private final class Calls extends Http2FrameListenerDecorator {
+        private final class CallLimiter extends Http2FrameListenerDecorator {
             private int count;
 
-            Calls(Http2FrameListener grpc) {
+            CallLimiter(Http2FrameListener grpc) {
                 super(grpc);
             }
 

@@ -30,10 +30,10 @@ final class SecureRpc implements RpcType {
     }
 
     /// @param port services of this member's port, which has its own TLS
-    static Parameters parameters(Identity identity, GrpcServices.Customizer port, CommitNotes notes) {
+    static Parameters parameters(Identity identity, GrpcServices.Customizer port, CommitPiggybacking notes) {
         var parameters = new Parameters();
         parameters.put(IDENTITY, identity, Identity.class);
-        parameters.put(NOTES, notes, CommitNotes.class);
+        parameters.put(NOTES, notes, CommitPiggybacking.class);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);
         return parameters;
     }
@@ -58,7 +58,7 @@ final class SecureRpc implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
-            return parameters.getNonNull(NOTES, CommitNotes.class).sender(leader, state, follower);
+            return parameters.getNonNull(NOTES, CommitPiggybacking.class).sender(leader, state, follower);
         }
 
         @Override
@@ -66,7 +66,7 @@ final class SecureRpc implements RpcType {
             return GrpcServicesImpl.newBuilder()
                     .setServer(server)
                     .setCustomizer(GrpcConfigKeys.Server.servicesCustomizer(parameters))
-                    .setServerSslContextForClient(EngineTls.client(parameters.getNonNull(IDENTITY, Identity.class)))
+                    .setServerSslContextForClient(RatisTls.client(parameters.getNonNull(IDENTITY, Identity.class)))
                     .build();
         }
     }

@@ -28,14 +28,14 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /// Adds other services to the log's port. A joining node has no certificate yet, so the port accepts callers without
 /// one, and this class checks the log's callers.
-record SharedPort(Identity identity, PortServices services, Callers callers)
+record SharedPort(Identity identity, PortServices services, RaftCallHooks callers)
         implements GrpcServices.Customizer, ServerInterceptor {
     private static final String MEMBERS_ONLY = "ratis.grpc.RaftServerProtocolService";
     private static final String ENTRIES = "appendEntries";
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     /// Receives other managers' calls to the log. Called on Ratis's threads; only [#preVoteAsked] may block.
-    interface Callers {
+    interface RaftCallHooks {
         /// Whether the node may use the log now; called for each message of a stream too.
         boolean admits(String nodeId);
 
@@ -64,7 +64,7 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
 
     @Override
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-        builder.protocolNegotiator(new PortGuard(new QuickKeys(EngineTls.server(identity))));
+        builder.protocolNegotiator(new PortGuard(new FastKeyExchangeContext(RatisTls.server(identity))));
         builder.handshakeTimeout(HANDSHAKE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         builder.intercept(this);
         services.addTo(builder);
@@ -90,14 +90,14 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         if (isEntries) {
             callers.streamBegan(manager.get());
         }
-        return new Messages<>(next.startCall(call, headers), call, new Caller(manager.get(), isEntries, callers));
+        return new MessageFilter<>(next.startCall(call, headers), call, new Caller(manager.get(), isEntries, callers));
     }
 
     /// Refuses slow key exchanges: the client chooses, and the JDK would accept a finite field of 8192 bits.
-    private static final class QuickKeys extends DelegatingSslContext {
+    private static final class FastKeyExchangeContext extends DelegatingSslContext {
         private static final String[] GROUPS = {"x25519", "secp256r1", "secp384r1"};
 
-        QuickKeys(SslContext context) {
+        FastKeyExchangeContext(SslContext context) {
             super(context);
         }
 
@@ -126,7 +126,7 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
 
     /// @param isLeading whether the call is the stream of entries and heartbeats, which ends at once when the
     ///   leader's process dies
-    private record Caller(String nodeId, boolean isLeading, Callers callers) {
+    private record Caller(String nodeId, boolean isLeading, RaftCallHooks callers) {
         /// Why the message must not reach Ratis; empty if it may.
         Optional<String> refusal(Object message) {
             if (!callers.admits(nodeId)) {
@@ -171,12 +171,12 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
     }
 
     /// Ends a call at the first message that comes from a removed member, or is meant for one.
-    private static final class Messages<Q> extends SimpleForwardingServerCallListener<Q> {
+    private static final class MessageFilter<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;
         private final Caller caller;
         private boolean refused;
 
-        Messages(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call, Caller caller) {
+        MessageFilter(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call, Caller caller) {
             super(listener);
             this.call = call;
             this.caller = caller;

@@ -21,13 +21,13 @@ final class Snapshots {
     private final RaftServer server;
     private final RaftPeerId self;
     private final RaftGroupId group;
-    private final HostedState state;
+    private final RatisStateMachine state;
     private final ClientId client = ClientId.randomId();
     /// Allows one snapshot at a time.
     private final Semaphore turn = new Semaphore(1);
     private volatile boolean only;
 
-    Snapshots(RaftServer server, RaftPeerId self, RaftGroupId group, HostedState state) {
+    Snapshots(RaftServer server, RaftPeerId self, RaftGroupId group, RatisStateMachine state) {
         this.state = state;
         this.server = server;
         this.self = self;

@@ -26,13 +26,13 @@ class CertificateFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"swarm-node.key", "swarm-root-ca.crt"})
     void fourWrongBytesAreFoundOrChangeNothing(String name) throws IOException {
-        Authority authority = Authority.create(Instant.now());
+        CertificateAuthority authority = CertificateAuthority.create(Instant.now());
         KeyPair key = SigningRequest.newKey();
         var certificate = authority.issue(
                 new SigningRequest(key.getPublic()),
                 new NodeName("node", NodeRole.WORKER, "cluster"),
                 Instant.now(),
-                Authority.NODE_VALIDITY);
+                CertificateAuthority.NODE_VALIDITY);
         var saved = new Credentials(key.getPrivate(), List.of(certificate), List.of(authority.certificate()));
         new CertificateFiles(directory).save(saved);
         Path file = directory.resolve(name);

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JoinTokenTest {
-    private final Authority authority = Authority.create(Instant.now());
+    private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
 
     @Test
     void aTokenHasSwarmkitsFormAndPinsItsAuthority() {
@@ -17,7 +17,7 @@ class JoinTokenTest {
         assertThat(token.toString()).matches("SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}");
         assertThat(JoinToken.parse(" " + token + "\n")).contains(token);
         assertThat(token.pins(authority.certificate())).isTrue();
-        assertThat(token.pins(Authority.create(Instant.now()).certificate())).isFalse();
+        assertThat(token.pins(CertificateAuthority.create(Instant.now()).certificate())).isFalse();
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
 import io.panal.consensus.identity.Identity;
@@ -66,18 +66,18 @@ class LinkTest {
     @TempDir
     private Path directory;
 
-    private final Authority authority = Authority.create(Instant.now());
+    private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
     private final JoinToken workerToken = JoinToken.create(authority.certificate(), new SecureRandom());
     private final AtomicInteger admitted = new AtomicInteger();
-    private final List<Manager> managers = new ArrayList<>();
+    private final List<ManagerFixture> managers = new ArrayList<>();
     /// The swarm's state, the same on every manager.
     private final Map<String, NodeRole> nodes = new ConcurrentHashMap<>();
     private final List<AutoCloseable> open = new CopyOnWriteArrayList<>();
-    private Manager first;
+    private ManagerFixture first;
 
     @BeforeEach
     void startManager() throws Exception {
-        first = new Manager("m1");
+        first = new ManagerFixture("m1");
         first.consensus = Consensus.bootstrap(first.settings(), first.hosted(), first.port());
         first.links.serve(first.consensus);
         await("the first leader", first.consensus::isLeader);
@@ -88,7 +88,7 @@ class LinkTest {
         for (AutoCloseable closing : open) {
             closing.close();
         }
-        for (Manager manager : managers) {
+        for (ManagerFixture manager : managers) {
             manager.links.close();
             if (manager.consensus != null) {
                 manager.consensus.close();
@@ -109,13 +109,13 @@ class LinkTest {
                 SigningRequest.read(SigningRequest.text(key)).orElseThrow(),
                 new NodeName(id, role, CLUSTER),
                 Instant.now(),
-                Authority.NODE_VALIDITY);
+                CertificateAuthority.NODE_VALIDITY);
         return new Identity(
                 Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), authority.certificateText()));
     }
 
     /// A manager with its services; a follower redirects everything to the leader.
-    private final class Manager implements Enrollment, ManagerServices, ReplicatedState, ConsensusListener {
+    private final class ManagerFixture implements Enrollment, ManagerServices, ReplicatedState, ConsensusListener {
         final String id;
         final Identity identity;
         final EncryptionKey diskKey = EncryptionKey.fresh();
@@ -128,7 +128,7 @@ class LinkTest {
         int portNumber;
         Consensus consensus;
 
-        Manager(String id) throws IOException {
+        ManagerFixture(String id) throws IOException {
             this.id = id;
             identity = identity(id, NodeRole.MANAGER);
             generations = new Generations(
@@ -181,7 +181,7 @@ class LinkTest {
         @Override
         public Verdict enroll(Applicant applicant) {
             if (!consensus.isLeader()) {
-                return new Verdict.Elsewhere(consensus.leaderAddress().orElseThrow());
+                return new Verdict.Redirect(consensus.leaderAddress().orElseThrow());
             }
             var name = new NodeName("worker" + admitted.incrementAndGet(), NodeRole.WORKER, CLUSTER);
             nodes.put(name.nodeId(), NodeRole.WORKER);
@@ -195,16 +195,16 @@ class LinkTest {
         }
 
         @Override
-        public Reception sessionOpened(NodeSession session) {
+        public SessionDecision sessionOpened(NodeSession session) {
             if (!consensus.isLeader()) {
                 return consensus
                         .leaderAddress()
-                        .<Reception>map(Reception.Elsewhere::new)
-                        .orElse(new Reception.Refused("no leader"));
+                        .<SessionDecision>map(SessionDecision.Redirect::new)
+                        .orElse(new SessionDecision.Refused("no leader"));
             }
             sessions.add(session);
             heard.add("opened " + session.peer().nodeId());
-            return new Reception.Accepted();
+            return new SessionDecision.Accepted();
         }
 
         @Override
@@ -284,7 +284,7 @@ class LinkTest {
         public void failed(String reason) {}
     }
 
-    private static final class Agent implements NodeServices {
+    private static final class RecordingAgent implements NodeServices {
         final List<String> heard = new CopyOnWriteArrayList<>();
 
         @Override
@@ -356,9 +356,9 @@ class LinkTest {
 
     private Identity worker() throws InterruptedException {
         return switch (CertificateRequests.join(first.address(), SigningRequest.newKey(), workerToken, "", LIMIT)) {
-            case CertificateRequests.Joined.Admitted(Credentials credentials) -> new Identity(credentials);
-            case CertificateRequests.Joined.Refused(String reason) -> throw new AssertionError(reason);
-            case CertificateRequests.Joined other -> throw new AssertionError(other);
+            case CertificateRequests.CertificateResult.Admitted(Credentials credentials) -> new Identity(credentials);
+            case CertificateRequests.CertificateResult.Refused(String reason) -> throw new AssertionError(reason);
+            case CertificateRequests.CertificateResult other -> throw new AssertionError(other);
         };
     }
 
@@ -372,12 +372,12 @@ class LinkTest {
         return response;
     }
 
-    private Agent connect(Identity identity, List<String> addresses) {
+    private RecordingAgent connect(Identity identity, List<String> addresses) {
         return connect(identity, addresses, UnaryOperator.identity());
     }
 
-    private Agent connect(Identity identity, List<String> addresses, UnaryOperator<String> way) {
-        var agent = new Agent();
+    private RecordingAgent connect(Identity identity, List<String> addresses, UnaryOperator<String> way) {
+        var agent = new RecordingAgent();
         var link = new NodeLink(identity, () -> addresses, way, agent);
         open.add(link);
         link.start();
@@ -387,13 +387,13 @@ class LinkTest {
 
     private final List<NodeLink> links = new ArrayList<>();
 
-    private Manager joinManager(String id) throws Exception {
+    private ManagerFixture joinManager(String id) throws Exception {
         return joinManager(id, () -> {});
     }
 
     /// @param meanwhile runs after the introduction and before the request to be added
-    private Manager joinManager(String id, Runnable meanwhile) throws Exception {
-        var manager = new Manager(id);
+    private ManagerFixture joinManager(String id, Runnable meanwhile) throws Exception {
+        var manager = new ManagerFixture(id);
         var calls = new ManagerLinks(manager.identity);
         open.add(calls);
         JoiningInformation introduction = calls.introduce(first.address(), LIMIT);
@@ -423,23 +423,23 @@ class LinkTest {
         var otherSecret = JoinToken.create(authority.certificate(), new SecureRandom());
         assertThat(CertificateRequests.join(first.address(), SigningRequest.newKey(), otherSecret, "", LIMIT))
                 .isEqualTo(
-                        new CertificateRequests.Joined.Refused("A valid join token is necessary to join this cluster"));
+                        new CertificateRequests.CertificateResult.Refused("A valid join token is necessary to join this cluster"));
 
-        var otherSwarm = JoinToken.create(Authority.create(Instant.now()).certificate(), new SecureRandom());
+        var otherSwarm = JoinToken.create(CertificateAuthority.create(Instant.now()).certificate(), new SecureRandom());
         assertThat(CertificateRequests.join(first.address(), SigningRequest.newKey(), otherSwarm, "", LIMIT))
-                .isEqualTo(new CertificateRequests.Joined.OtherSwarm());
+                .isEqualTo(new CertificateRequests.CertificateResult.OtherSwarm());
 
         assertThat(CertificateRequests.join(
                         "127.0.0.1:" + freePort(), SigningRequest.newKey(), workerToken, "", Duration.ofMillis(500)))
                 .isInstanceOfSatisfying(
-                        CertificateRequests.Joined.Unanswered.class,
+                        CertificateRequests.CertificateResult.TimedOut.class,
                         unanswered -> assertThat(unanswered.isPortClosed()).isTrue());
     }
 
     @Test
     @RequiresRoot
     void aSilentNodesKernelStillAnswers() throws Exception {
-        Agent agent = connect(worker(), List.of(first.address()));
+        RecordingAgent agent = connect(worker(), List.of(first.address()));
         await("the session", () -> agent.heard.contains("connected " + first.address()));
         List<Duration> heard = new ArrayList<>(List.of(Duration.ZERO));
 
@@ -457,7 +457,7 @@ class LinkTest {
         assertThat(heard).allMatch(each -> each.toMillis() < 2_500);
     }
 
-    private static Duration longest(Manager manager, TcpSockets sockets) {
+    private static Duration longest(ManagerFixture manager, TcpSockets sockets) {
         try {
             return manager.links.connections().peers(sockets).stream()
                     .map(NodeConnections.Peer::heard)
@@ -471,10 +471,10 @@ class LinkTest {
     @Test
     void aRenewedCertificateMayHaveAnotherRole() throws Exception {
         Identity worker = worker();
-        CertificateRequests.Joined renewed = CertificateRequests.renew(first.address(), worker, LIMIT);
+        CertificateRequests.CertificateResult renewed = CertificateRequests.renew(first.address(), worker, LIMIT);
         assertThat(renewed)
                 .isInstanceOfSatisfying(
-                        CertificateRequests.Joined.Admitted.class,
+                        CertificateRequests.CertificateResult.Admitted.class,
                         admission -> assertThat(admission.credentials().name())
                                 .isEqualTo(new NodeName("worker1", NodeRole.MANAGER, CLUSTER)));
     }
@@ -483,7 +483,7 @@ class LinkTest {
     @Test
     void aManagerIsDialledAtTheAddressForThisNode() throws Exception {
         String advertised = "203.0.113.9:2377";
-        Agent agent = connect(
+        RecordingAgent agent = connect(
                 worker(), List.of(advertised), address -> address.equals(advertised) ? first.address() : address);
 
         await("the session", () -> agent.heard.contains("connected " + advertised));
@@ -493,7 +493,7 @@ class LinkTest {
     void aNodeWhoseSessionEndsAsksTheSameManagerFirst() throws Exception {
         List<String> known = new CopyOnWriteArrayList<>(List.of(first.address()));
         List<String> dialled = new CopyOnWriteArrayList<>();
-        Agent agent = connect(worker(), known, address -> {
+        RecordingAgent agent = connect(worker(), known, address -> {
             dialled.add(address);
             return address;
         });
@@ -511,7 +511,7 @@ class LinkTest {
     @Test
     void aSessionCarriesMessagesInBothDirectionsAndIsReopened() throws Exception {
         Identity worker = worker();
-        Agent agent = connect(worker, List.of(first.address()));
+        RecordingAgent agent = connect(worker, List.of(first.address()));
         await("the session", () -> first.heard.contains("opened worker1"));
         await("the news", () -> agent.heard.contains("connected " + first.address()));
 
@@ -522,7 +522,7 @@ class LinkTest {
         await(
                 "the second session",
                 () -> first.heard.stream().filter("opened worker1"::equals).count() == 2);
-        worker.replace(((CertificateRequests.Joined.Admitted) CertificateRequests.renew(first.address(), worker, LIMIT))
+        worker.replace(((CertificateRequests.CertificateResult.Admitted) CertificateRequests.renew(first.address(), worker, LIMIT))
                 .credentials());
         await(
                 "a session with the new certificate",
@@ -655,7 +655,7 @@ class LinkTest {
 
     @Test
     void aSecondManagerJoinsAndRedirectsToTheLeader() throws Exception {
-        Manager second = joinManager("m2");
+        ManagerFixture second = joinManager("m2");
         assertThat(first.consensus.submit(first.term, bytes("x"))).isInstanceOf(Submission.Committed.class);
         await("the entry", () -> second.entries.equals(List.of("x")));
 
@@ -669,7 +669,7 @@ class LinkTest {
         assertThat(forwarded(back, first.consensus.leaderAddress().orElseThrow()))
                 .isPresent();
 
-        Agent agent = connect(worker(), List.of(second.address()));
+        RecordingAgent agent = connect(worker(), List.of(second.address()));
         await("the session at the leader", () -> !agent.heard.isEmpty());
         assertThat(agent.heard).containsExactly("connected " + first.address());
         assertThat(second.sessions).isEmpty();
@@ -677,7 +677,7 @@ class LinkTest {
 
     @Test
     void aNodeIsAdmittedByAFollowerWithoutReachingTheLeader() throws Exception {
-        Manager second = joinManager("m2");
+        ManagerFixture second = joinManager("m2");
         await("the leader", () -> second.consensus.leaderAddress().isPresent());
         ManagedChannel channel = LinkClient.channel(second.address(), PinnedTrust.anyone());
         open.add(channel::shutdownNow);
@@ -687,8 +687,8 @@ class LinkTest {
             LinkProtocol.writeText(out, "");
         });
 
-        assertThat(IssuedCertificate.decode(LinkClient.call(channel, LinkProtocol.ENROLL, request, LIMIT)))
-                .isInstanceOf(IssuedCertificate.Granted.class);
+        assertThat(AdmissionResponse.decode(LinkClient.call(channel, LinkProtocol.ENROLL, request, LIMIT)))
+                .isInstanceOf(AdmissionResponse.Granted.class);
     }
 
     @Test
@@ -696,7 +696,7 @@ class LinkTest {
         assertThat(first.consensus.submit(first.term, bytes("x"))).isInstanceOf(Submission.Committed.class);
         List<Integer> told = new ArrayList<>();
 
-        Manager second = joinManager("m2", () -> {
+        ManagerFixture second = joinManager("m2", () -> {
             told.add(first.consensus.newestKey());
             first.consensus.sealFor(1);
             awaitKey(first, 2);
@@ -707,7 +707,7 @@ class LinkTest {
         await("the entry", () -> second.entries.equals(List.of("x")));
     }
 
-    private static void awaitKey(Manager manager, int key) {
+    private static void awaitKey(ManagerFixture manager, int key) {
         try {
             await("a data key", () -> manager.consensus.newestKey() == key);
         } catch (InterruptedException e) {
@@ -717,8 +717,8 @@ class LinkTest {
 
     @Test
     void requestsGoToTheNewLeaderWhenTheFormerDies() throws Exception {
-        Manager second = joinManager("m2");
-        Manager third = joinManager("m3");
+        ManagerFixture second = joinManager("m2");
+        ManagerFixture third = joinManager("m3");
         var calls = new ManagerLinks(second.identity);
         open.add(calls);
         assertThat(forwarded(calls, first.address())).isPresent();
@@ -752,7 +752,7 @@ class LinkTest {
 
     @Test
     void aManagerAnnouncesItsNewAddress() throws Exception {
-        Manager second = joinManager("m2");
+        ManagerFixture second = joinManager("m2");
         joinManager("m3");
         second.consensus.close();
         second.portNumber = freePort();

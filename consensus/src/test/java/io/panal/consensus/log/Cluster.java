@@ -1,6 +1,6 @@
 package io.panal.consensus.log;
 
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
 import io.panal.consensus.identity.Identity;
@@ -43,7 +43,7 @@ final class Cluster implements AutoCloseable {
 
     private final Path directory;
     private final String prefix;
-    final Authority authority = Authority.create(Instant.now());
+    final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
     final Map<String, MemberUnderTest> members = new LinkedHashMap<>();
 
     Cluster(Path directory) {
@@ -52,7 +52,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /// A state that is the list of its entries, without the blanks that pad them.
-    static final class Entries implements ReplicatedState {
+    static final class EntryListState implements ReplicatedState {
         /// A test takes the permit to keep snapshots from being written.
         final Semaphore writing = new Semaphore(1);
 
@@ -61,7 +61,7 @@ final class Cluster implements AutoCloseable {
         volatile boolean fails;
 
         /// @param before runs before an entry is applied
-        Entries(Runnable before) {
+        EntryListState(Runnable before) {
             this.before = before;
         }
 
@@ -109,7 +109,7 @@ final class Cluster implements AutoCloseable {
         final Identity identity;
         final EncryptionKey diskKey = EncryptionKey.fresh();
         volatile Runnable beforeEntry = () -> {};
-        volatile Entries state = new Entries(beforeEntry);
+        volatile EntryListState state = new EntryListState(beforeEntry);
         final List<String> events = new CopyOnWriteArrayList<>();
         volatile long term;
         int port;
@@ -135,7 +135,7 @@ final class Cluster implements AutoCloseable {
         }
 
         StateAndListener hosted() {
-            state = new Entries(() -> beforeEntry.run());
+            state = new EntryListState(() -> beforeEntry.run());
             return new StateAndListener(state, this);
         }
 
@@ -214,13 +214,13 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    static Identity identity(Authority authority, String id, NodeRole role) throws IOException {
+    static Identity identity(CertificateAuthority authority, String id, NodeRole role) throws IOException {
         KeyPair key = SigningRequest.newKey();
         var certificate = authority.issue(
                 SigningRequest.read(SigningRequest.text(key)).orElseThrow(),
                 new NodeName(id, role, CLUSTER),
                 Instant.now(),
-                Authority.NODE_VALIDITY);
+                CertificateAuthority.NODE_VALIDITY);
         return new Identity(
                 Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), authority.certificateText()));
     }

@@ -3,7 +3,7 @@ package io.panal.consensus.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.log.Cluster.MemberUnderTest;
@@ -370,7 +370,7 @@ class ConsensusTest {
         MemberUnderTest a = cluster.bootstrap("a");
         for (Identity intruder : List.of(
                 Cluster.identity(cluster.authority, "w", NodeRole.WORKER),
-                Cluster.identity(Authority.create(Instant.now()), "f", NodeRole.MANAGER))) {
+                Cluster.identity(CertificateAuthority.create(Instant.now()), "f", NodeRole.MANAGER))) {
             var node = new MemberUnderTest("intruder", directory.resolve("intruder"), intruder);
             node.port = Cluster.freePort();
             Consensus.erase(node.directory);

@@ -166,7 +166,7 @@ class RemovedMemberTest {
 
         for (MemberUnderTest member : List.of(a, b, c)) {
             awaitRemoval(member);
-            var calls = new Calls(removed, member);
+            var calls = new RawRaftClient(removed, member);
             try {
                 calls.attack();
             } finally {
@@ -181,7 +181,7 @@ class RemovedMemberTest {
 
     @Test
     void itsOpenStreamEndsAtTheNextMessage() throws Exception {
-        var calls = new Calls(removed, b);
+        var calls = new RawRaftClient(removed, b);
         try {
             var responses = new Responses<AppendEntriesReplyProto>();
             StreamObserver<AppendEntriesRequestProto> stream = calls.log().appendEntries(responses);
@@ -243,11 +243,11 @@ class RemovedMemberTest {
     }
 
     /// Makes Ratis's own calls directly, with a member's certificate.
-    private static final class Calls {
+    private static final class RawRaftClient {
         private final RaftRpcRequestProto head;
         final ManagedChannel channel;
 
-        Calls(MemberUnderTest from, MemberUnderTest to) throws Exception {
+        RawRaftClient(MemberUnderTest from, MemberUnderTest to) throws Exception {
             RaftGroupId group = to.consensus.division().orElseThrow().getGroup().getGroupId();
             head = RaftRpcRequestProto.newBuilder()
                     .setRequestorId(id(from))

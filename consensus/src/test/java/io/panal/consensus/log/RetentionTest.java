@@ -141,7 +141,7 @@ class RetentionTest {
     @Test
     void anUnfinishedSnapshotLeavesNoFileAndLosesNoEntry() throws Exception {
         MemberUnderTest one = cluster.bootstrap("a");
-        Cluster.Entries previous = one.state;
+        Cluster.EntryListState previous = one.state;
         beginSnapshot(one);
         assertThat(files(one, ".*draft")).hasSize(1);
 

@@ -25,18 +25,18 @@ public final class CdiDevices {
 
     private static final String BY_NAME = "cdi";
     /// The supported vendors of GPUs, and how to create descriptions of their devices.
-    private static final List<Gpus> GPUS = List.of(
-            new Gpus(
+    private static final List<GpuVendor> GPUS = List.of(
+            new GpuVendor(
                     "nvidia",
                     "install nvidia-container-toolkit, and run: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml"),
-            new Gpus("amd", "install amd-container-toolkit, and run: amd-ctk cdi generate --output=/etc/cdi/amd.json"));
+            new GpuVendor("amd", "install amd-container-toolkit, and run: amd-ctk cdi generate --output=/etc/cdi/amd.json"));
     /// Every described GPU has all of these.
     private static final Set<String> GPU_CAPABILITIES =
             Set.of("gpu", "nvidia", "amd", "compute", "compat32", "graphics", "utility", "video", "display");
 
     private final List<Path> directories;
 
-    private record Gpus(String vendor, String remedy) {
+    private record GpuVendor(String vendor, String remedy) {
         String kind() {
             return vendor + ".com/gpu";
         }
@@ -44,9 +44,9 @@ public final class CdiDevices {
 
     /// @param devices the devices, by their full names
     /// @param wrong messages about invalid files
-    private record Known(Map<String, Described> devices, List<String> wrong) {}
+    private record Catalog(Map<String, DeviceDefinition> devices, List<String> wrong) {}
 
-    private record Described(CdiFile file, ContainerEdits edits) {}
+    private record DeviceDefinition(CdiFile file, ContainerEdits edits) {}
 
     public CdiDevices(List<Path> directories) {
         this.directories = List.copyOf(directories);
@@ -66,11 +66,11 @@ public final class CdiDevices {
     /// @param specification is changed
     /// @throws IOException if a device is not available; the message names it and the reason
     public void give(List<CdiRequest> wishes, ObjectNode specification) throws IOException {
-        Known known = read();
+        Catalog known = read();
         Set<String> requested = resolve(wishes, known);
         Set<Path> used = new HashSet<>();
         for (String name : requested) {
-            Described device = known.devices().get(name);
+            DeviceDefinition device = known.devices().get(name);
             if (device != null) {
                 if (used.add(device.file().path())) {
                     apply(device.file().common(), specification);
@@ -87,7 +87,7 @@ public final class CdiDevices {
         Set<String> _ = resolve(List.of(request), read());
     }
 
-    private Set<String> resolve(List<CdiRequest> wishes, Known known) throws IOException {
+    private Set<String> resolve(List<CdiRequest> wishes, Catalog known) throws IOException {
         Set<String> requested = new LinkedHashSet<>();
         for (CdiRequest wish : wishes) {
             requested.addAll(wish.driver().equals(BY_NAME) ? named(wish) : gpus(wish, known));
@@ -129,14 +129,14 @@ public final class CdiDevices {
         return wish.ids();
     }
 
-    private List<String> gpus(CdiRequest wish, Known known) throws IOException {
+    private List<String> gpus(CdiRequest wish, Catalog known) throws IOException {
         String refusal = "could not select device driver \"%s\" with capabilities: [%s]"
                 .formatted(
                         wish.driver(),
                         wish.capabilities().stream()
                                 .map(set -> "[" + String.join(" ", set) + "]")
                                 .collect(Collectors.joining(" ")));
-        List<Gpus> fitting = GPUS.stream()
+        List<GpuVendor> fitting = GPUS.stream()
                 .filter(gpus -> List.of("", gpus.vendor()).contains(wish.driver()))
                 .toList();
         boolean isForGpus =
@@ -147,7 +147,7 @@ public final class CdiDevices {
         if (wish.count() != 0 && !wish.ids().isEmpty()) {
             throw new IOException("cannot set both Count and DeviceIDs on device request");
         }
-        Optional<Gpus> found = fitting.stream()
+        Optional<GpuVendor> found = fitting.stream()
                 .filter(gpus -> known.devices().keySet().stream().anyMatch(name -> name.startsWith(gpus.kind() + "=")))
                 .findFirst();
         if (found.isEmpty()) {
@@ -166,8 +166,8 @@ public final class CdiDevices {
         return which.map(id -> found.get().kind() + "=" + id).toList();
     }
 
-    private Known read() throws IOException {
-        Known known = new Known(new TreeMap<>(), new ArrayList<>());
+    private Catalog read() throws IOException {
+        Catalog known = new Catalog(new TreeMap<>(), new ArrayList<>());
         for (Path directory : directories) {
             if (Files.isDirectory(directory)) {
                 read(directory, known);
@@ -177,8 +177,8 @@ public final class CdiDevices {
     }
 
     /// If two files of one directory describe the same device, neither is used.
-    private static void read(Path directory, Known known) throws IOException {
-        Map<String, Described> found = new TreeMap<>();
+    private static void read(Path directory, Catalog known) throws IOException {
+        Map<String, DeviceDefinition> found = new TreeMap<>();
         Set<String> twice = new HashSet<>();
         List<Path> files = Directories.list(directory).stream()
                 .filter(file -> file.toString().matches(".*\\.(json|yaml)"))
@@ -189,7 +189,7 @@ public final class CdiDevices {
                 CdiFile file = CdiFile.read(path);
                 file.devices().forEach((name, edits) -> {
                     String whole = file.kind() + "=" + name;
-                    Described other = found.put(whole, new Described(file, edits));
+                    DeviceDefinition other = found.put(whole, new DeviceDefinition(file, edits));
                     if (other != null && twice.add(whole)) {
                         known.wrong()
                                 .add("both %s and %s describe %s"

@@ -137,12 +137,12 @@ record ContainerEdits(JsonNode tree) {
     }
 
     @FunctionalInterface
-    private interface Likeness {
+    private interface DuplicateMatcher {
         boolean of(JsonNode other);
     }
 
     /// Appends an element, and removes those that it replaces.
-    private static void replace(ArrayNode list, Likeness likeness, JsonNode one) {
+    private static void replace(ArrayNode list, DuplicateMatcher likeness, JsonNode one) {
         list.removeIf(likeness::of);
         list.add(one);
     }

@@ -64,28 +64,28 @@ interface ReceiverConnection extends Closeable {
 
     static ReceiverConnection to(Address address) throws IOException {
         return switch (address.protocol()) {
-            case "tcp" -> new Stream(address);
-            case "udp" -> new Datagrams(address);
-            default -> new Local(Path.of(address.path()));
+            case "tcp" -> new Tcp(address);
+            case "udp" -> new Udp(address);
+            default -> new UnixSocket(Path.of(address.path()));
         };
     }
 
     /// Sends by TCP. Receivers confirm nothing, but one that ends with unread bytes resets the connection; the
     /// messages of its last second are then sent again.
-    final class Stream implements ReceiverConnection {
+    final class Tcp implements ReceiverConnection {
         private static final int TIMEOUT_MILLIS = 5000;
         private static final Duration REPEATED = Duration.ofSeconds(1);
         private static final int REPEATED_BYTES_MAX = 256 << 10;
 
-        private record Sent(ByteBuffer message, Deadline forget) {}
+        private record SentMessage(ByteBuffer message, Deadline forget) {}
 
         private final Address address;
-        private final Deque<Sent> recent = new ArrayDeque<>();
+        private final Deque<SentMessage> recent = new ArrayDeque<>();
         private final ByteBuffer ignored = ByteBuffer.allocate(256);
         private int recentBytes;
         private SocketChannel channel = SocketChannel.open();
 
-        Stream(Address address) throws IOException {
+        Tcp(Address address) throws IOException {
             this.address = address;
         }
 
@@ -110,7 +110,7 @@ interface ReceiverConnection extends Closeable {
                             || recent.getFirst().forget().isOver())) {
                 recentBytes -= recent.removeFirst().message().capacity();
             }
-            recent.add(new Sent(ByteBuffer.wrap(message), Deadline.after(REPEATED)));
+            recent.add(new SentMessage(ByteBuffer.wrap(message), Deadline.after(REPEATED)));
             recentBytes += message.length;
         }
 
@@ -131,7 +131,7 @@ interface ReceiverConnection extends Closeable {
             if (isEnded()) {
                 throw new IOException("it closes each connection");
             }
-            for (Sent sent : recent) {
+            for (SentMessage sent : recent) {
                 write(sent.message().duplicate());
             }
         }
@@ -154,11 +154,11 @@ interface ReceiverConnection extends Closeable {
     }
 
     /// Sends by UDP, which may lose messages. A connected socket at least learns that nobody listens.
-    final class Datagrams implements ReceiverConnection {
+    final class Udp implements ReceiverConnection {
         private final Address address;
         private DatagramChannel channel = DatagramChannel.open();
 
-        Datagrams(Address address) throws IOException {
+        Udp(Address address) throws IOException {
             this.address = address;
         }
 
@@ -192,11 +192,11 @@ interface ReceiverConnection extends Closeable {
     }
 
     /// Sends to a socket of this host.
-    final class Local implements ReceiverConnection {
+    final class UnixSocket implements ReceiverConnection {
         private final Path path;
         private final UnixDatagrams socket = UnixDatagrams.open();
 
-        Local(Path path) throws IOException {
+        UnixSocket(Path path) throws IOException {
             this.path = path;
         }
 

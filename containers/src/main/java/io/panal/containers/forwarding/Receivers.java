@@ -41,7 +41,7 @@ public final class Receivers {
         }
         try {
             return switch (driver) {
-                case "syslog" -> SyslogForm.mistake(options);
+                case "syslog" -> SyslogFormat.mistake(options);
                 case "gelf" ->
                     options.getOrDefault("gelf-address", "").isEmpty()
                             ? Optional.of("gelf-address is a required parameter")
@@ -67,8 +67,8 @@ public final class Receivers {
     public static Receiver of(String driver, Map<String, String> options, LogSource sender) throws IOException {
         return switch (driver) {
             case "syslog" ->
-                new Syslog(SyslogForm.of(options, sender), ReceiverConnection.to(SyslogForm.address(options)));
-            case "journald" -> new Journal(sender, ReceiverConnection.to(Journal.ADDRESS));
+                new Syslog(SyslogFormat.of(options, sender), ReceiverConnection.to(SyslogFormat.address(options)));
+            case "journald" -> new Journald(sender, ReceiverConnection.to(Journald.ADDRESS));
             case "gelf" ->
                 new Gelf(sender, ReceiverConnection.Address.of(options.getOrDefault("gelf-address", ""), 12201));
             case "fluentd" -> new Fluentd(sender, ReceiverConnection.to(fluentd(options)));

@@ -5,10 +5,10 @@ import java.nio.charset.StandardCharsets;
 
 /// Sends lines to syslog, on this host or another.
 final class Syslog implements Receiver {
-    private final SyslogForm form;
+    private final SyslogFormat form;
     private final ReceiverConnection wire;
 
-    Syslog(SyslogForm form, ReceiverConnection wire) {
+    Syslog(SyslogFormat form, ReceiverConnection wire) {
         this.form = form;
         this.wire = wire;
     }

@@ -24,7 +24,7 @@ import java.util.Optional;
 ///
 /// Files that are too large for a document can only be layers. They go into the store while they arrive, so that each
 /// byte is written once. The others wait in one file.
-record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places) {
+record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> places) {
     private static final int MOST_LINKS = 8;
 
     /// Where a file is.
@@ -32,9 +32,9 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places
     /// @param start among the small files
     /// @param link name of the target if this is a link, otherwise empty
     /// @param stored a large file, as a blob in the store
-    record Place(long start, long sizeBytes, String link, Optional<ImageLayer> stored) {
-        static Place linkTo(String target) {
-            return new Place(0, 0, target, Optional.empty());
+    record Location(long start, long sizeBytes, String link, Optional<ImageLayer> stored) {
+        static Location linkTo(String target) {
+            return new Location(0, 0, target, Optional.empty());
         }
     }
 
@@ -44,7 +44,7 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places
     static ArchiveFiles receive(
             InputStream archive, ImageStore store, ImageImport holder, Path smallFiles, ListBudget budget)
             throws IOException {
-        Map<String, Place> places = new HashMap<>();
+        Map<String, Location> places = new HashMap<>();
         try (OutputStream small = new BufferedOutputStream(Files.newOutputStream(smallFiles))) {
             long smallBytes = 0;
             TarReader reader = new TarReader(archive);
@@ -57,12 +57,12 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places
                         Optional<ImageLayer> stored = size > Manifest.LARGEST_BYTES
                                 ? Optional.of(holder.layer(reader.content(), size, Optional.empty()))
                                 : Optional.empty();
-                        places.put(FileNames.clean(entry.name()), new Place(smallBytes, size, "", stored));
+                        places.put(FileNames.clean(entry.name()), new Location(smallBytes, size, "", stored));
                         smallBytes += reader.content().transferTo(small);
                     }
-                    case SYMBOLIC_LINK -> places.put(FileNames.clean(entry.name()), Place.linkTo(beside(entry)));
+                    case SYMBOLIC_LINK -> places.put(FileNames.clean(entry.name()), Location.linkTo(beside(entry)));
                     case HARD_LINK ->
-                        places.put(FileNames.clean(entry.name()), Place.linkTo(FileNames.clean(entry.link())));
+                        places.put(FileNames.clean(entry.name()), Location.linkTo(FileNames.clean(entry.link())));
                     case DIRECTORY, CHARACTER_DEVICE, BLOCK_DEVICE, PIPE -> {
                         // Images contain no other kinds of entries.
                     }
@@ -81,8 +81,8 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places
     }
 
     /// Follows links.
-    Optional<Place> find(String name) {
-        Place place = places.get(FileNames.clean(name));
+    Optional<Location> find(String name) {
+        Location place = places.get(FileNames.clean(name));
         for (int i = 0; place != null && !place.link().isEmpty() && i < MOST_LINKS; i++) {
             place = places.get(place.link());
         }
@@ -90,12 +90,12 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places
     }
 
     /// @throws IOException if the file is missing
-    Place require(String name) throws IOException {
+    Location require(String name) throws IOException {
         return find(name).orElseThrow(() -> new IOException("invalid archive: does not contain " + name));
     }
 
     /// The caller must stop at the file's size.
-    InputStream open(Place place) throws IOException {
+    InputStream open(Location place) throws IOException {
         if (place.stored().isPresent()) {
             return store.open(place.stored().get().digest(), 0);
         }
@@ -110,7 +110,7 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places
 
     /// Reads a whole JSON document.
     byte[] document(String name) throws IOException {
-        Place place = require(name);
+        Location place = require(name);
         if (place.sizeBytes() > Manifest.LARGEST_BYTES) {
             throw new IOException("invalid archive: %s is larger than 4 MiB".formatted(name));
         }

@@ -50,8 +50,8 @@ public final class ArchiveLoad {
     /// A loaded image.
     ///
     /// @param tags its tags in the archive; may be empty
-    public record Loaded(StoredImage image, List<Reference> tags) {
-        public Loaded {
+    public record LoadedImage(StoredImage image, List<Reference> tags) {
+        public LoadedImage {
             tags = List.copyOf(tags);
         }
     }
@@ -60,7 +60,7 @@ public final class ArchiveLoad {
     /// @param scratch a file that this method creates, and the caller deletes
     /// @param platform selects one of several images
     /// @throws IOException if the archive contains no images, with a message for the user
-    public static List<Loaded> load(ImageStore store, InputStream archive, Path scratch, Platform platform)
+    public static List<LoadedImage> load(ImageStore store, InputStream archive, Path scratch, Platform platform)
             throws IOException {
         try (ImageImport holder = store.begin();
                 var budget = new ListBudget()) {
@@ -71,7 +71,7 @@ public final class ArchiveLoad {
         }
     }
 
-    private static List<Loaded> load(ImageStore store, ArchiveFiles files, Platform platform) throws IOException {
+    private static List<LoadedImage> load(ImageStore store, ArchiveFiles files, Platform platform) throws IOException {
         ArchiveLoad load = new ArchiveLoad(store, files, platform);
         try {
             boolean isForHere = platform.equals(Platform.here());
@@ -95,8 +95,8 @@ public final class ArchiveLoad {
         return LimitedJson.read("manifest.json", bytes, Manifest.LARGEST_BYTES);
     }
 
-    private List<Loaded> ofDocker(JsonNode list) throws IOException {
-        List<Loaded> all = new ArrayList<>();
+    private List<LoadedImage> ofDocker(JsonNode list) throws IOException {
+        List<LoadedImage> all = new ArrayList<>();
         // Docker's classic store writes `LayerSources`, and new manifests whose digests no registry knows.
         List<LayoutImage> layout = list.path(0).has("LayerSources") ? List.of() : LayoutImage.all(files, platform);
         for (JsonNode one : list) {
@@ -119,7 +119,7 @@ public final class ArchiveLoad {
         return array.valueStream().map(text -> text.asString("")).toList();
     }
 
-    private Loaded composed(byte[] configuration, List<String> paths, List<Reference> tags) throws IOException {
+    private LoadedImage composed(byte[] configuration, List<String> paths, List<Reference> tags) throws IOException {
         JsonNode unpacked =
                 ConfigurationDocument.read(configuration).path("rootfs").path("diff_ids");
         if (unpacked.size() != paths.size()) {
@@ -132,12 +132,12 @@ public final class ArchiveLoad {
                 layers.add(
                         layer(making, paths.get(i), Optional.of(unpacked.path(i).asString(""))));
             }
-            return new Loaded(making.compose(layers, configuration, names(configuration, tags)), tags);
+            return new LoadedImage(making.compose(layers, configuration, names(configuration, tags)), tags);
         }
     }
 
     /// Several indexes can list one image, and `manifest.json` then has one entry with the tags of all.
-    private List<Loaded> ofOriginals(List<LayoutImage> originals, List<Reference> tags) throws IOException {
+    private List<LoadedImage> ofOriginals(List<LayoutImage> originals, List<Reference> tags) throws IOException {
         Map<Digest, List<Reference>> tagsByDigest = new HashMap<>();
         for (Reference tag : tags) {
             LayoutImage owner = originals.stream()
@@ -146,7 +146,7 @@ public final class ArchiveLoad {
                     .orElse(originals.getFirst());
             tagsByDigest.computeIfAbsent(owner.digest(), _ -> new ArrayList<>()).add(tag);
         }
-        Map<Digest, Loaded> all = new LinkedHashMap<>();
+        Map<Digest, LoadedImage> all = new LinkedHashMap<>();
         for (LayoutImage image : originals) {
             if (!all.containsKey(image.digest())) {
                 all.put(image.digest(), unchanged(image, tagsByDigest.getOrDefault(image.digest(), List.of())));
@@ -156,8 +156,8 @@ public final class ArchiveLoad {
     }
 
     /// @param repositories the id of each image's top layer, by name and tag
-    private List<Loaded> ofLayerChains(JsonNode repositories) throws IOException {
-        List<Loaded> all = new ArrayList<>();
+    private List<LoadedImage> ofLayerChains(JsonNode repositories) throws IOException {
+        List<LoadedImage> all = new ArrayList<>();
         for (Map.Entry<String, JsonNode> repository : repositories.properties()) {
             for (Map.Entry<String, JsonNode> tag : repository.getValue().properties()) {
                 List<Reference> tags = tags(List.of(repository.getKey() + ":" + tag.getKey()));
@@ -169,7 +169,7 @@ public final class ArchiveLoad {
                     }
                     byte[] configuration = chain.configuration(layers);
                     List<String> names = names(configuration, tags);
-                    all.add(new Loaded(making.compose(layers, configuration, names), tags));
+                    all.add(new LoadedImage(making.compose(layers, configuration, names), tags));
                 }
             }
         }
@@ -217,7 +217,7 @@ public final class ArchiveLoad {
     }
 
     private ImageLayer layer(ImageImport making, String path, Optional<String> unpacked) throws IOException {
-        ArchiveFiles.Place place = files.require(path);
+        ArchiveFiles.Location place = files.require(path);
         if (place.stored().isPresent()) {
             ImageLayer stored = place.stored().get();
             return new ImageLayer(
@@ -236,7 +236,7 @@ public final class ArchiveLoad {
         return count;
     }
 
-    private void blob(ImageImport making, ArchiveFiles.Place place, String digest) throws IOException {
+    private void blob(ImageImport making, ArchiveFiles.Location place, String digest) throws IOException {
         byte[] piece = new byte[PIECE_BYTES];
         try (ContentWriter writer = making.write(digest, place.sizeBytes());
                 InputStream in = files.open(place)) {
@@ -252,8 +252,8 @@ public final class ArchiveLoad {
         }
     }
 
-    private List<Loaded> ofLayout() throws IOException {
-        List<Loaded> all = new ArrayList<>();
+    private List<LoadedImage> ofLayout() throws IOException {
+        List<LoadedImage> all = new ArrayList<>();
         for (Descriptor entry : LayoutImage.entries(files)) {
             LayoutImage image = LayoutImage.find(files, entry, platform)
                     .orElseThrow(() -> new IOException("no image for %s in %s".formatted(platform, entry.digest())));
@@ -267,7 +267,7 @@ public final class ArchiveLoad {
 
     /// Stores the image's own documents, so that it keeps its digest. The store checks each blob against its
     /// digest.
-    private Loaded unchanged(LayoutImage image, List<Reference> tags) throws IOException {
+    private LoadedImage unchanged(LayoutImage image, List<Reference> tags) throws IOException {
         String root = image.digest().toString();
         String manifest = image.manifest().descriptor().digest().toString();
         List<String> names = names(
@@ -283,7 +283,7 @@ public final class ArchiveLoad {
             making.write(configuration.toString(), files.document(LayoutImage.path(configuration)));
             making.write(manifest, image.manifest().bytes().toArray());
             making.write(root, image.root().bytes().toArray());
-            return new Loaded(
+            return new LoadedImage(
                     making.complete(names, root, image.root().descriptor().mediaType(), manifest), tags);
         }
     }

@@ -17,9 +17,9 @@ public final class EarlyPulls implements ImageSource {
     private static final Duration VALIDITY = Duration.ofMinutes(1);
 
     private final ImageSource source;
-    private final Map<TaskImage, Pulled> pulled = new ConcurrentHashMap<>();
+    private final Map<TaskImage, PrePulledImage> pulled = new ConcurrentHashMap<>();
 
-    private record Pulled(String storeName, Stopwatch age) {}
+    private record PrePulledImage(String storeName, Stopwatch age) {}
 
     public EarlyPulls(ImageSource source) {
         this.source = source;
@@ -32,7 +32,7 @@ public final class EarlyPulls implements ImageSource {
         String error = "internal error, see the node's log";
         try {
             for (TaskImage image : pull.request().images()) {
-                pulled.put(image, new Pulled(source.ensure(image), Stopwatch.started()));
+                pulled.put(image, new PrePulledImage(source.ensure(image), Stopwatch.started()));
             }
             error = "";
         } catch (IOException | IllegalArgumentException refused) {
@@ -50,7 +50,7 @@ public final class EarlyPulls implements ImageSource {
 
     @Override
     public String ensure(TaskImage image) throws IOException, InterruptedException {
-        Pulled early = pulled.remove(image);
+        PrePulledImage early = pulled.remove(image);
         return early == null || early.age().hasReached(VALIDITY) ? source.ensure(image) : early.storeName();
     }
 }

@@ -18,15 +18,15 @@ import tools.jackson.databind.node.ObjectNode;
 /// The form in which an image is published: compression, annotations and media types. None changes its id.
 ///
 /// @param hasDockerTypes whether its documents have Docker's media types instead of OCI's
-public record ImageForm(LayerPacking packing, List<Annotation> annotations, boolean hasDockerTypes) {
-    public static final ImageForm USUAL = new ImageForm(LayerPacking.USUAL, List.of(), false);
+public record ImageForm(LayerCompression packing, List<Annotation> annotations, boolean hasDockerTypes) {
+    public static final ImageForm USUAL = new ImageForm(LayerCompression.USUAL, List.of(), false);
 
     public ImageForm {
         annotations = List.copyOf(annotations);
     }
 
     /// What carries an annotation. A descriptor is the reference to a document.
-    public enum Place {
+    public enum AnnotationTarget {
         MANIFEST,
         MANIFEST_DESCRIPTOR,
         INDEX,
@@ -34,10 +34,10 @@ public record ImageForm(LayerPacking packing, List<Annotation> annotations, bool
     }
 
     /// @param platform empty for the images of all platforms
-    public record Annotation(Place place, Optional<Platform> platform, String name, String value) {}
+    public record Annotation(AnnotationTarget place, Optional<Platform> platform, String name, String value) {}
 
     /// The annotations of a place; one for the platform replaces one for all.
-    public Map<String, String> annotations(Place place, Optional<Platform> platform) {
+    public Map<String, String> annotations(AnnotationTarget place, Optional<Platform> platform) {
         Map<String, String> chosen = new TreeMap<>();
         for (Optional<Platform> requested : List.of(Optional.<Platform>empty(), platform)) {
             annotations.stream()
@@ -47,7 +47,7 @@ public record ImageForm(LayerPacking packing, List<Annotation> annotations, bool
         return chosen;
     }
 
-    public boolean annotates(Place place) {
+    public boolean annotates(AnnotationTarget place) {
         return annotations.stream().anyMatch(each -> each.place() == place);
     }
 
@@ -73,7 +73,7 @@ public record ImageForm(LayerPacking packing, List<Annotation> annotations, bool
     }
 
     private void describeManifest(ObjectNode manifest, Platform platform) {
-        annotate(manifest, Place.MANIFEST, Optional.of(platform));
+        annotate(manifest, AnnotationTarget.MANIFEST, Optional.of(platform));
         if (hasDockerTypes) {
             manifest.put("mediaType", MediaType.DOCKER_MANIFEST);
             manifest.withObjectProperty("config").put("mediaType", MediaType.DOCKER_CONFIG);
@@ -87,11 +87,11 @@ public record ImageForm(LayerPacking packing, List<Annotation> annotations, bool
     }
 
     private void describeIndex(ObjectNode index, List<Platform> platforms) {
-        annotate(index, Place.INDEX, Optional.empty());
+        annotate(index, AnnotationTarget.INDEX, Optional.empty());
         for (int i = 0; i < platforms.size(); i++) {
             annotate(
                     (ObjectNode) index.path("manifests").path(i),
-                    Place.MANIFEST_DESCRIPTOR,
+                    AnnotationTarget.MANIFEST_DESCRIPTOR,
                     Optional.of(platforms.get(i)));
         }
         if (hasDockerTypes) {
@@ -100,7 +100,7 @@ public record ImageForm(LayerPacking packing, List<Annotation> annotations, bool
     }
 
     /// Adds the annotations of a place to a document or a descriptor.
-    public void annotate(ObjectNode node, Place place, Optional<Platform> platform) {
+    public void annotate(ObjectNode node, AnnotationTarget place, Optional<Platform> platform) {
         annotations(place, platform)
                 .forEach((name, value) -> node.withObjectProperty("annotations").put(name, value));
     }

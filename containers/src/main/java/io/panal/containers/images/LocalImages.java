@@ -21,7 +21,7 @@ import io.panal.images.transfer.PulledImage;
 import io.panal.images.transfer.Puller;
 import io.panal.images.transfer.Pusher;
 import io.panal.images.transfer.Substitutes;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -149,7 +149,7 @@ public final class LocalImages {
     /// to the digest in the registry. The former image stays available by its digest.
     private StoredImage packed(Reference name, StoredImage image) throws IOException {
         try (ImageImport making = store.begin()) {
-            List<ImageLayer> packed = LayerPacking.USUAL.layers(store, making, image);
+            List<ImageLayer> packed = LayerCompression.USUAL.layers(store, making, image);
             if (packed.equals(store.layers(image))) {
                 return image;
             }
@@ -182,7 +182,7 @@ public final class LocalImages {
         } catch (InvalidReferenceException invalid) {
             throw new IOException(invalid.getMessage(), invalid);
         }
-        try (var _ = Held.lockInterruptibly(pullingAside)) {
+        try (var _ = HeldLock.lockInterruptibly(pullingAside)) {
             boolean isNew = !store.has(exact.storeName());
             PulledImage _ = pull(new Puller.Order(exact, order.credentials(), order.platform()), progress);
             store.tag(exact.storeName(), name);

@@ -161,7 +161,7 @@ final class StoreSink implements ContentSink {
                 file.commit(digest);
             } catch (ContainersException refused) {
                 if (refused.reason() == ContainersException.Reason.INVALID) {
-                    throw new WrongBytes(refused.text());
+                    throw new DigestMismatchException(refused.text());
                 }
                 throw refused;
             }

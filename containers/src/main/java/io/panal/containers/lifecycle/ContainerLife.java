@@ -79,9 +79,9 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     @Override
     public List<LifeEffect> on(LifeEvent event, Instant now) {
         switch (event) {
-            case LifeEvent.Asked asked -> asked(asked, now);
+            case LifeEvent.RequestReceived asked -> asked(asked, now);
             case LifeEvent.Withdrawn(long ticket) -> open.remove(ticket);
-            case LifeEvent.ProcessEnded(int pid, LifeEvent.End end) -> {
+            case LifeEvent.ProcessEnded(int pid, LifeEvent.ProcessExit end) -> {
                 if (record.state() instanceof Running running && running.pid() == pid) {
                     ended(running, end, now);
                 }
@@ -99,7 +99,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             case LifeEvent.TaskCreated(int pid, Instant at) ->
                 effects.add(new LifeEffect.StartTask(record.begun(new Running(at, pid, false))));
             case LifeEvent.FoundRunning found -> foundRunning(found);
-            case LifeEvent.FoundEnded(LifeEvent.End end) -> foundEnded(end, now);
+            case LifeEvent.FoundEnded(LifeEvent.ProcessExit end) -> foundEnded(end, now);
             case LifeEvent.FoundUnstarted(Instant at) -> foundUnstarted(at, now);
         }
         List<LifeEffect> desired = List.copyOf(effects);
@@ -112,7 +112,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         return Stream.of(restartAt, killAt, giveUpAt).flatMap(Optional::stream).min(Comparator.naturalOrder());
     }
 
-    private void asked(LifeEvent.Asked asked, Instant now) {
+    private void asked(LifeEvent.RequestReceived asked, Instant now) {
         long ticket = asked.ticket();
         Optional<Outcome> atOnce = respondAtOnce(asked.request());
         if (atOnce.isPresent()) {
@@ -231,7 +231,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         respond(request -> !(request instanceof Wait), new Refused(reason));
     }
 
-    private void ended(Running running, LifeEvent.End end, Instant now) {
+    private void ended(Running running, LifeEvent.ProcessExit end, Instant now) {
         if (Duration.between(running.startedAt(), end.at()).compareTo(STABLE_RUN) >= 0) {
             delay = Duration.ZERO;
         }
@@ -455,7 +455,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         respond(Check.class::isInstance, DONE);
     }
 
-    private void foundEnded(LifeEvent.End end, Instant now) {
+    private void foundEnded(LifeEvent.ProcessExit end, Instant now) {
         if (record.state() instanceof Running running) {
             ended(running, end, now);
         } else {

@@ -75,16 +75,16 @@ final class ContainerRecords {
 
     /// Refuses a record that lacks a part.
     private static final ObjectReader WHOLE =
-            JSON.readerFor(Kept.class).with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+            JSON.readerFor(StoredPlan.class).with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
     /// The content of the extension.
-    record Kept(ContainerPlan plan, String image) {}
+    record StoredPlan(ContainerPlan plan, String image) {}
 
     /// A record that was read from containerd.
-    record Found(Kept kept, Instant createdAt) {}
+    record LoadedRecord(StoredPlan kept, Instant createdAt) {}
 
-    interface Receiver {
-        void found(Found found) throws IOException;
+    interface RecordConsumer {
+        void found(LoadedRecord found) throws IOException;
     }
 
     private static final int KEPT_PROCESSES = 256;
@@ -105,7 +105,7 @@ final class ContainerRecords {
         var name = plan.host()
                 .isolation()
                 .further()
-                .flatMap(IsolationPlan.Further::runtime)
+                .flatMap(IsolationPlan.ExtraSettings::runtime)
                 .orElse(Runtimes.RUNC);
         return settings.defaults()
                 .runtimes()
@@ -140,7 +140,7 @@ final class ContainerRecords {
     }
 
     /// @return the creation time, as containerd reports it
-    Instant create(Kept kept, byte[] specification) throws ContainersException {
+    Instant create(StoredPlan kept, byte[] specification) throws ContainersException {
         var runtime = runtime(kept.plan());
         var record = io.panal.containerd.containers.Container.newBuilder()
                 .setId(kept.plan().id())
@@ -187,7 +187,7 @@ final class ContainerRecords {
         var _ = Containerd.call(() -> containerd.containers().update(request.build()));
     }
 
-    void update(Kept kept) throws ContainersException {
+    void update(StoredPlan kept) throws ContainersException {
         var record = io.panal.containerd.containers.Container.newBuilder()
                 .setId(kept.plan().id())
                 .putExtensions(EXTENSION, any(EXTENSION, JSON.writeValueAsBytes(kept)))
@@ -209,7 +209,7 @@ final class ContainerRecords {
     /// @param expected ids that probably have a record. They are asked for one by one if the list lacks them,
     ///     because one record above the size of a message ends the list
     /// @return ids of all records, including those that were set aside
-    Set<String> readAll(Set<String> expected, Receiver receiver) throws ContainersException {
+    Set<String> readAll(Set<String> expected, RecordConsumer receiver) throws ContainersException {
         var ids = new HashSet<String>();
         var request = ListContainersRequest.getDefaultInstance();
         try {
@@ -236,7 +236,7 @@ final class ContainerRecords {
     }
 
     /// @return false if there is no record
-    private boolean readOne(String id, Receiver receiver) throws ContainersException {
+    private boolean readOne(String id, RecordConsumer receiver) throws ContainersException {
         try {
             read(get(id), receiver);
         } catch (ContainersException failed) {
@@ -251,17 +251,17 @@ final class ContainerRecords {
         return true;
     }
 
-    private void read(io.panal.containerd.containers.Container record, Receiver receiver) {
+    private void read(io.panal.containerd.containers.Container record, RecordConsumer receiver) {
         var extension = record.getExtensionsMap().get(EXTENSION);
         if (extension == null) {
             return;
         }
         try {
-            Kept kept = WHOLE.readValue(extension.getValue().newInput());
+            StoredPlan kept = WHOLE.readValue(extension.getValue().newInput());
             if (!kept.plan().id().equals(record.getId())) {
                 throw new IOException("the record describes another container");
             }
-            receiver.found(new Found(sharingLabels(kept), instant(record.getCreatedAt())));
+            receiver.found(new LoadedRecord(sharingLabels(kept), instant(record.getCreatedAt())));
         } catch (IOException | RuntimeException damaged) {
             // A damaged value fails with any exception, wherever it is first used.
             setAside(record.getId(), damaged);
@@ -269,10 +269,10 @@ final class ContainerRecords {
     }
 
     /// All containers of an image have its labels, which may be megabytes; the memory holds them once.
-    private static Kept sharingLabels(Kept kept) {
+    private static StoredPlan sharingLabels(StoredPlan kept) {
         var labels = new HashMap<String, String>();
         kept.plan().labels().forEach((key, value) -> labels.put(key.intern(), value.intern()));
-        return new Kept(kept.plan().labelled(labels), kept.image());
+        return new StoredPlan(kept.plan().labelled(labels), kept.image());
     }
 
     private static void setAside(String id, Exception reason) {

@@ -283,9 +283,9 @@ final class ContainerTasks {
     }
 
     /// Adds whether memory ran out. containerd's event about that may come after the one about the end.
-    LifeEvent.End end(TrackedContainer container, int code, Instant at) {
+    LifeEvent.ProcessExit end(TrackedContainer container, int code, Instant at) {
         boolean isTold = container.wasOutOfMemory();
-        return new LifeEvent.End(
+        return new LifeEvent.ProcessExit(
                 code, at, (isTold || code != 0) && wasKilledForMemory(container).orElse(isTold));
     }
 

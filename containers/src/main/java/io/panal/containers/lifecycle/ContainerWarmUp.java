@@ -68,8 +68,8 @@ final class ContainerWarmUp {
                 Optional.empty());
         var specification =
                 new RuntimeSpecification(plan, process, host, settings.directory(NOBODY), settings.cgroup(plan)).json();
-        var kept = ContainerRecords.JSON.writeValueAsBytes(new ContainerRecords.Kept(plan, NOBODY));
-        var _ = ContainerRecords.JSON.readValue(kept, ContainerRecords.Kept.class);
+        var kept = ContainerRecords.JSON.writeValueAsBytes(new ContainerRecords.StoredPlan(plan, NOBODY));
+        var _ = ContainerRecords.JSON.readValue(kept, ContainerRecords.StoredPlan.class);
         var state = JsonMapper.shared()
                 .writeValueAsBytes(LifeRecord.NEW.begun(new ContainerState.Running(Instant.EPOCH, 1, false)));
         LOG.log(Level.DEBUG, () -> "warm-up bytes=%d".formatted(specification.length + kept.length + state.length));

@@ -22,7 +22,7 @@ final class ContainerdEvents implements AutoCloseable {
     private static final long POLL_MILLIS = 20;
 
     /// Handles the events, on the feed's thread.
-    interface Heard {
+    interface Listener {
         void exited(TaskExit exit);
 
         void outOfMemory(String container, Instant at);
@@ -32,14 +32,14 @@ final class ContainerdEvents implements AutoCloseable {
     }
 
     private final Containerd containerd;
-    private final Heard heard;
+    private final Listener heard;
     private final Thread thread;
     private volatile boolean closing;
 
     /// Token of the last subscription that has delivered an event.
     private volatile String reached = "";
 
-    ContainerdEvents(Containerd containerd, Heard heard) {
+    ContainerdEvents(Containerd containerd, Listener heard) {
         this.containerd = containerd;
         this.heard = heard;
         this.thread = LastingThreads.virtual("container-events").start(this::run);

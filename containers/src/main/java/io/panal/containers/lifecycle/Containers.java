@@ -34,7 +34,7 @@ import io.panal.containers.store.LayerFiles;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.model.Condition;
 import io.panal.images.archive.TarEntry;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.PrivateRoot;
 import io.panal.kernel.time.ActionTimes;
@@ -63,7 +63,7 @@ public final class Containers implements AutoCloseable {
     private final StreamPump pump;
     private final Lifecycle lifecycle;
     private final ContainerdEvents feed;
-    private final Creation creation;
+    private final ContainerCreator creation;
     private final RootFiles files;
     private final PlanChanges changes;
     private final TrackedContainers tracked = new TrackedContainers();
@@ -83,14 +83,14 @@ public final class Containers implements AutoCloseable {
         this.images = new ImageStore(containerd, settings.data());
         this.records = new ContainerRecords(containerd, settings);
         this.host = HostFeatures.read(AppArmor.load());
-        ControlGroups.makeRoom(host, settings.cgroup());
+        Cgroups.makeRoom(host, settings.cgroup());
         this.pump = new StreamPump();
         this.volumes = new VolumeMounts(settings, new LayerFiles(containerd));
         this.fences = new TaskFences(settings, this::list);
         var tasks = new ContainerTasks(containerd, settings, records, pump, fences);
         this.lifecycle = new Lifecycle(settings, records, tasks, volumes, tracked, this::tell);
         this.files = new RootFiles(containerd, settings);
-        this.creation = new Creation(containerd, settings, host, records, lifecycle, pump, volumes);
+        this.creation = new ContainerCreator(containerd, settings, host, records, lifecycle, pump, volumes);
         this.executions = new Executions(containerd, settings, records, pump, host);
         this.health = new HealthChecks(tracked, executions, this::tell);
         this.changes = new PlanChanges(containerd, records, tracked, host, settings.defaults());
@@ -334,11 +334,11 @@ public final class Containers implements AutoCloseable {
     /// Announces a pause that no user has asked for: until the result is closed, [#exec] waits instead of failing.
     ///
     /// @return empty if the container is gone
-    public Optional<Held> announceBriefPause(String id) throws InterruptedException {
+    public Optional<HeldLock> announceBriefPause(String id) throws InterruptedException {
         Optional<TrackedContainer> found = tracked.find(id);
         return found.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Held.lockInterruptibly(found.get().briefPause.writeLock()));
+                : Optional.of(HeldLock.lockInterruptibly(found.get().briefPause.writeLock()));
     }
 
     /// Until the result is closed, these containers do not stay frozen without a daemon that works.
@@ -358,7 +358,7 @@ public final class Containers implements AutoCloseable {
         if (found.isEmpty()) {
             return seen;
         }
-        try (var _ = Held.lock(found.get().briefPause.readLock())) {
+        try (var _ = HeldLock.lock(found.get().briefPause.readLock())) {
             return found.get().view();
         }
     }
@@ -388,8 +388,8 @@ public final class Containers implements AutoCloseable {
     }
 
     /// Which weights for disk access the kernel supports.
-    public ControlGroups.DiskWeights diskWeights() throws IOException {
-        return ControlGroups.diskWeights(host, settings.cgroup());
+    public Cgroups.DiskWeights diskWeights() throws IOException {
+        return Cgroups.diskWeights(host, settings.cgroup());
     }
 
     /// Whether containers get Panal's AppArmor profile by default.
@@ -424,7 +424,7 @@ public final class Containers implements AutoCloseable {
     /// first.
     ///
     /// @param work may change the plan, but must not wait for another request about the container
-    public <T> T betweenSteps(String id, NetworkNamespace.Work<T> work) throws IOException {
+    public <T> T betweenSteps(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return tracked.known(id).betweenSteps(work);
     }
 
@@ -508,7 +508,7 @@ public final class Containers implements AutoCloseable {
     /// Runs another process in a running container.
     public Execution exec(String id, ExecPlan plan) throws IOException {
         var container = tracked.known(id);
-        try (var _ = Held.lock(container.briefPause.readLock())) {
+        try (var _ = HeldLock.lock(container.briefPause.readLock())) {
             return exec(container, plan);
         }
     }
@@ -530,7 +530,7 @@ public final class Containers implements AutoCloseable {
     /// the work, so no link leads to files of the host.
     ///
     /// @param work runs on its own thread
-    public <T> T files(String id, NetworkNamespace.Work<T> work) throws IOException {
+    public <T> T files(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FileArchive.loadClasses();
         var container = tracked.known(id);
         return volumes.during(container.view(), () -> files.of(container, work));
@@ -558,19 +558,19 @@ public final class Containers implements AutoCloseable {
     }
 
     /// As [#files], but read-only and without volumes.
-    public <T> T ownFiles(String id, NetworkNamespace.Work<T> work) throws IOException {
+    public <T> T ownFiles(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FileArchive.loadClasses();
         return files.inLayers(tracked.known(id), work);
     }
 
     /// As [#files], but only with the files that a container has written over its image. The container must not
     /// run.
-    public <T> T writtenFiles(String id, NetworkNamespace.Work<T> work) throws IOException {
+    public <T> T writtenFiles(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return PrivateRoot.in(files.writable(tracked.known(id).id()).upper(), List.of(), work);
     }
 
     /// As [#files], but read-only and for an image; without an image there are no files.
-    public <T> T filesOf(Optional<StoredImage> image, NetworkNamespace.Work<T> work) throws IOException {
+    public <T> T filesOf(Optional<StoredImage> image, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FileArchive.loadClasses();
         return files.of(image.map(Containers::top).orElse(""), work);
     }
@@ -641,6 +641,6 @@ public final class Containers implements AutoCloseable {
         lifecycle.keptLogs.close();
         lifecycle.forwarders.close();
         teller.close();
-        ControlGroups.removeEmpty(settings.cgroup());
+        Cgroups.removeEmpty(settings.cgroup());
     }
 }

@@ -32,7 +32,7 @@ final class DeviceInjection {
 
     /// @throws ContainersException if a device is not available; the message names it
     void give(ContainerPlan plan) throws IOException {
-        var wishes = plan.host().isolation().further().flatMap(IsolationPlan.Further::vendorDevices);
+        var wishes = plan.host().isolation().further().flatMap(IsolationPlan.ExtraSettings::vendorDevices);
         if (wishes.isEmpty()) {
             return;
         }

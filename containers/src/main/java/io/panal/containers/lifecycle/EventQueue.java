@@ -1,6 +1,6 @@
 package io.panal.containers.lifecycle;
 
-import io.panal.kernel.time.Waits;
+import io.panal.kernel.time.StallMonitor;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -23,7 +23,7 @@ final class EventQueue implements AutoCloseable {
         room.acquireUninterruptibly();
         try {
             thread.execute(() -> {
-                try (var _ = Waits.begin("container-listener", "an event of a container", Duration.ofSeconds(20))) {
+                try (var _ = StallMonitor.begin("container-listener", "an event of a container", Duration.ofSeconds(20))) {
                     work.run();
                 } finally {
                     room.release();

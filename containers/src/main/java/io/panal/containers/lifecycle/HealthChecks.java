@@ -3,7 +3,7 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.containers.plan.HealthPlan;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import java.io.ByteArrayOutputStream;
@@ -105,7 +105,7 @@ final class HealthChecks implements AutoCloseable {
                     plan,
                     turns.computeIfAbsent(
                             container.id(), _ -> Deadline.after(plan.pause(health(container), !startPeriod.isOver()))),
-                    new Watch(age, over))) {
+                    new CheckLoop(age, over))) {
                 boolean isStartPeriod = !startPeriod.isOver();
                 var probe = probe(container, plan);
                 made.increment();
@@ -130,7 +130,7 @@ final class HealthChecks implements AutoCloseable {
     }
 
     /// @param over counted down when the checks end
-    private record Watch(Stopwatch age, CountDownLatch over) {
+    private record CheckLoop(Stopwatch age, CountDownLatch over) {
         boolean lasts(Duration time) throws InterruptedException {
             return !over.await(time.toMillis(), TimeUnit.MILLISECONDS);
         }
@@ -140,7 +140,7 @@ final class HealthChecks implements AutoCloseable {
     /// counts.
     ///
     /// @return false if the checks have ended
-    private boolean awaitTurn(TrackedContainer container, HealthPlan plan, Deadline turn, Watch watch)
+    private boolean awaitTurn(TrackedContainer container, HealthPlan plan, Deadline turn, CheckLoop watch)
             throws InterruptedException {
         boolean isEarly = container.plan().origin().owner().isOfService()
                 && plan.startInterval().isZero();
@@ -161,7 +161,7 @@ final class HealthChecks implements AutoCloseable {
 
     /// A container is frozen before its event says so, so this waits for a pause that is under way.
     private static boolean isPaused(TrackedContainer container) {
-        try (var _ = Held.lock(container.lock)) {
+        try (var _ = HeldLock.lock(container.lock)) {
             return container.state() instanceof ContainerState.Running running && running.paused();
         }
     }
@@ -192,7 +192,7 @@ final class HealthChecks implements AutoCloseable {
         try {
             var execution = container.entering(() -> executions.start(
                     container.id(), ExecPlan.of(plan.command().toArray(String[]::new)), Optional.empty()));
-            var printed = new Printed();
+            var printed = new ProbeOutput();
             var reader = Thread.ofVirtual().start(() -> printed.read(execution));
             OptionalInt code = execution.await(plan.effectiveTimeout());
             if (code.isEmpty()) {
@@ -226,7 +226,7 @@ final class HealthChecks implements AutoCloseable {
     }
 
     /// The output of a health check, cut at the length that Docker keeps.
-    private static final class Printed {
+    private static final class ProbeOutput {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private boolean isCut;
 

@@ -1,10 +1,10 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.kernel.system.BlockOutput;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.NamedPipes;
 import io.panal.kernel.time.Deadline;
-import io.panal.kernel.time.Pace;
+import io.panal.kernel.time.BurstDetector;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -24,12 +24,12 @@ final class InputPipe extends BlockOutput {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
     /// Closes the process's end of the pipe, after the process has read everything.
-    interface Closing {
+    interface StdinCloser {
         void close() throws IOException;
     }
 
     private final StreamPump pump;
-    private final Closing closing;
+    private final StdinCloser closing;
     private final int descriptor;
     private final ReentrantLock lock = new ReentrantLock();
     private final Semaphore writable = new Semaphore(0);
@@ -37,7 +37,7 @@ final class InputPipe extends BlockOutput {
     private boolean closed;
     private boolean isEnlarged;
 
-    InputPipe(StreamPump pump, Path fifo, Closing closing) throws IOException {
+    InputPipe(StreamPump pump, Path fifo, StdinCloser closing) throws IOException {
         this.pump = pump;
         this.closing = closing;
         this.descriptor = NamedPipes.openForWriting(fifo);
@@ -71,7 +71,7 @@ final class InputPipe extends BlockOutput {
             isEnlarged = isEnlarged || NamedPipes.enlarge(descriptor, BULK_PIPE_BYTES);
             if (isEnlarged && attempt == 1) {
                 // The kernel reports room as soon as the process has read one piece; a moment later there is more.
-                LockSupport.parkNanos(Pace.GATHERING.toNanos());
+                LockSupport.parkNanos(BurstDetector.GATHERING.toNanos());
             } else {
                 pump.whenWritable(descriptor, writable::release);
                 await(writable);
@@ -93,7 +93,7 @@ final class InputPipe extends BlockOutput {
     void end() {
         ended = true;
         writable.release();
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             release();
         }
     }

@@ -6,13 +6,13 @@ import java.time.Instant;
 /// What a [ContainerLife] hears. Each `at` is a time of the host's clock, which is only shown to users.
 sealed interface LifeEvent {
     /// @param ticket identifies the request's [LifeEffect.Respond]
-    record Asked(long ticket, LifeRequest request, Instant at) implements LifeEvent {}
+    record RequestReceived(long ticket, LifeRequest request, Instant at) implements LifeEvent {}
 
     /// The caller of a [LifeRequest.Wait] has left, and needs no answer.
     record Withdrawn(long ticket) implements LifeEvent {}
 
     /// containerd reports the end of a first process. The report may come late, or twice.
-    record ProcessEnded(int pid, End end) implements LifeEvent {}
+    record ProcessEnded(int pid, ProcessExit end) implements LifeEvent {}
 
     /// The daemon is ready to restart and remove containers. Until now the policy was unknown.
     record Supervised(LifePolicy policy) implements LifeEvent {}
@@ -30,14 +30,14 @@ sealed interface LifeEvent {
     record Due() implements LifeEvent {}
 
     /// How a process has ended.
-    record End(int code, Instant at, boolean outOfMemory, boolean isUnseen) {
-        End(int code, Instant at, boolean outOfMemory) {
+    record ProcessExit(int code, Instant at, boolean outOfMemory, boolean isUnseen) {
+        ProcessExit(int code, Instant at, boolean outOfMemory) {
             this(code, at, outOfMemory, false);
         }
 
         /// Nobody has seen the process end, so the code is not its own.
-        End unseen() {
-            return new End(code, at, outOfMemory, true);
+        ProcessExit unseen() {
+            return new ProcessExit(code, at, outOfMemory, true);
         }
     }
 
@@ -53,7 +53,7 @@ sealed interface LifeEvent {
     record FoundRunning(int pid, boolean paused, Instant at) implements Result {}
 
     /// The task has ended, or there is none.
-    record FoundEnded(End end) implements Result {}
+    record FoundEnded(ProcessExit end) implements Result {}
 
     /// The task was created, but nobody has started it.
     record FoundUnstarted(Instant at) implements Result {}

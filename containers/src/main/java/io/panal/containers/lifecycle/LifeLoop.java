@@ -3,7 +3,7 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.lifecycle.LifeEffect.Outcome;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.time.Stopwatch;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,7 +54,7 @@ final class LifeLoop {
             replies.put(ticket, reply);
             post(() -> {
                 begins.run();
-                return new LifeEvent.Asked(ticket, request, Instant.now());
+                return new LifeEvent.RequestReceived(ticket, request, Instant.now());
             });
         }
         return reply;
@@ -127,7 +127,7 @@ final class LifeLoop {
 
     /// Handles an event and the results of all actions that follow from it.
     private void step(Supplier<LifeEvent> first) {
-        try (var _ = Held.lock(container.lock)) {
+        try (var _ = HeldLock.lock(container.lock)) {
             Optional<? extends LifeEvent> event = Optional.of(first.get());
             while (event.isPresent()) {
                 var effects = life.on(event.get(), now());

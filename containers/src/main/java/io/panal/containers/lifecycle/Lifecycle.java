@@ -205,7 +205,7 @@ final class Lifecycle {
         leftovers.delete(id);
         // The runtime removes the control group with the task, but not if it was killed while it created the
         // container.
-        ControlGroups.removeEmpty(settings.cgroup(container.plan()));
+        Cgroups.removeEmpty(settings.cgroup(container.plan()));
         tracked.remove(container);
         tell.accept(new ContainerEvent.Removed(container.view(), Instant.now()));
     }

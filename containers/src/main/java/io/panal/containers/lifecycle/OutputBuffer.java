@@ -3,7 +3,7 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.logs.LogStream;
 import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.memory.MemoryOwner;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -30,11 +30,11 @@ final class OutputBuffer {
     private static final String CUT_OFF =
             "\npanal: the end of the output may be missing, because the daemon had no memory for it: read faster, or run fewer commands at once\n";
 
-    private static final class Piece {
+    private static final class Chunk {
         final LogStream stream;
         final byte[] bytes;
 
-        Piece(LogStream stream, byte[] bytes) {
+        Chunk(LogStream stream, byte[] bytes) {
             this.stream = stream;
             this.bytes = bytes;
         }
@@ -42,7 +42,7 @@ final class OutputBuffer {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final Queue<Piece> pieces = new ArrayDeque<>();
+    private final Queue<Chunk> pieces = new ArrayDeque<>();
     private final Runnable drained;
     private final MemoryOwner owner = MemoryOwner.current();
     private final MemoryAccount.Claim memory = MemoryAccount.OF_DAEMON.open(owner, "the output");
@@ -60,11 +60,11 @@ final class OutputBuffer {
 
     /// @return false if the buffer is full; the caller must then wait for `drained`
     boolean offer(LogStream stream, byte[] bytes, int length) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             if (ended) {
                 return true;
             }
-            pieces.add(new Piece(stream, Arrays.copyOf(bytes, length)));
+            pieces.add(new Chunk(stream, Arrays.copyOf(bytes, length)));
             waitingBytes += length + PIECE_OVERHEAD_BYTES;
             resumeBelowBytes = Math.min(waitingBytes, MOST_BYTES) / 2;
             // It stays full until `drained` is called: the other stream may be paused.
@@ -95,7 +95,7 @@ final class OutputBuffer {
     /// Call this when the process has ended. The buffer then accepts the rest from the pipes, even if the client
     /// does not read.
     void drain() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             mostBytes = MOST_DRAINED_BYTES;
             full = false;
         }
@@ -104,9 +104,9 @@ final class OutputBuffer {
 
     /// Ends the output.
     void end() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             if (mayBeCutOff && !ended) {
-                pieces.add(new Piece(LogStream.STDERR, CUT_OFF.getBytes(StandardCharsets.UTF_8)));
+                pieces.add(new Chunk(LogStream.STDERR, CUT_OFF.getBytes(StandardCharsets.UTF_8)));
             }
             ended = true;
             changed.signalAll();
@@ -114,7 +114,7 @@ final class OutputBuffer {
     }
 
     boolean isEnded() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             return ended;
         }
     }
@@ -134,7 +134,7 @@ final class OutputBuffer {
 
     /// Drops waiting and future output, so that the process does not wait for a client that has left.
     void discard() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             pieces.clear();
             waitingBytes = 0;
             memory.close();
@@ -144,14 +144,14 @@ final class OutputBuffer {
     }
 
     /// The next piece; an empty one marks the end.
-    private Piece next() throws InterruptedException {
+    private Chunk next() throws InterruptedException {
         boolean hasRoomAgain = false;
-        Piece piece;
-        try (var _ = Held.lockInterruptibly(lock)) {
+        Chunk piece;
+        try (var _ = HeldLock.lockInterruptibly(lock)) {
             while (pieces.isEmpty() && !ended) {
                 changed.await();
             }
-            piece = pieces.isEmpty() ? new Piece(LogStream.STDOUT, new byte[0]) : pieces.remove();
+            piece = pieces.isEmpty() ? new Chunk(LogStream.STDOUT, new byte[0]) : pieces.remove();
             waitingBytes = Math.max(0, waitingBytes - piece.bytes.length - PIECE_OVERHEAD_BYTES);
             memory.resize(waitingBytes);
             if (full && waitingBytes < resumeBelowBytes) {

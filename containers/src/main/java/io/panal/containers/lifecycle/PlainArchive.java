@@ -28,16 +28,16 @@ public final class PlainArchive extends FilterInputStream {
     private static final int LONGEST_COMPLAINT = 500;
     private static final String DAMAGED = "the compressed archive is damaged or incomplete";
 
-    private final Optional<Running> program;
+    private final Optional<Decompressor> program;
 
-    private PlainArchive(InputStream plain, Optional<Running> program) {
+    private PlainArchive(InputStream plain, Optional<Decompressor> program) {
         super(plain);
         this.program = program;
     }
 
     /// A compression: the first bytes of its files, as a pattern of hexadecimal digits, and the program that
     /// decompresses them.
-    private enum Kind {
+    private enum ExternalFormat {
         BZIP2("425a68", "bzip2", "bzip2"),
         XZ("fd377a585a00", "xz", "xz-utils"),
         // Files of pzstd begin with a frame that readers skip.
@@ -47,14 +47,14 @@ public final class PlainArchive extends FilterInputStream {
         private final String program;
         private final String debianPackage;
 
-        Kind(String mark, String program, String debianPackage) {
+        ExternalFormat(String mark, String program, String debianPackage) {
             this.mark = Pattern.compile(mark);
             this.program = program;
             this.debianPackage = debianPackage;
         }
     }
 
-    private record Running(Kind kind, Process process, Thread feeding) {}
+    private record Decompressor(ExternalFormat kind, Process process, Thread feeding) {}
 
     /// @param archive stays open; the decompression may have read beyond the archive's end
     /// @throws IOException if this host does not have the program
@@ -70,16 +70,16 @@ public final class PlainArchive extends FilterInputStream {
                 throw new IOException(DAMAGED, damaged);
             }
         }
-        for (Kind kind : Kind.values()) {
+        for (ExternalFormat kind : ExternalFormat.values()) {
             if (kind.mark.matcher(head).lookingAt()) {
-                Running running = start(kind, in);
+                Decompressor running = start(kind, in);
                 return new PlainArchive(running.process().getInputStream(), Optional.of(running));
             }
         }
         return new PlainArchive(in, Optional.empty());
     }
 
-    private static Running start(Kind kind, InputStream in) throws IOException {
+    private static Decompressor start(ExternalFormat kind, InputStream in) throws IOException {
         Process process;
         try {
             process = new ProcessBuilder(kind.program, "-d", "-c").start();
@@ -90,7 +90,7 @@ public final class PlainArchive extends FilterInputStream {
                     missing);
         }
         Thread feeding = Thread.ofVirtual().name("archive").start(() -> feed(in, process));
-        return new Running(kind, process, feeding);
+        return new Decompressor(kind, process, feeding);
     }
 
     private static void feed(InputStream in, Process process) {
@@ -124,7 +124,7 @@ public final class PlainArchive extends FilterInputStream {
     }
 
     /// Fails if the program has failed, so that a part of a damaged archive is not taken for all of it.
-    private static void checkEnd(Running running) throws IOException {
+    private static void checkEnd(Decompressor running) throws IOException {
         try {
             if (running.process().waitFor() != 0) {
                 byte[] complaint = running.process().getErrorStream().readNBytes(LONGEST_COMPLAINT);

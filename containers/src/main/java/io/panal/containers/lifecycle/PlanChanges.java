@@ -107,7 +107,7 @@ final class PlanChanges {
     }
 
     private void replan(TrackedContainer container, ContainerPlan plan) throws IOException {
-        records.update(new ContainerRecords.Kept(plan, container.image));
+        records.update(new ContainerRecords.StoredPlan(plan, container.image));
         container.replanned(plan);
         CollectorFile.write(container.directory, plan, container.image, container.createdAt);
     }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Tells the containers' lives what containerd knows: at the start, after each interruption and with every event.
-final class Reconciliation implements ContainerdEvents.Heard {
+final class Reconciliation implements ContainerdEvents.Listener {
     private static final System.Logger LOG = System.getLogger(Reconciliation.class.getName());
 
     private final Containerd containerd;
@@ -41,7 +41,7 @@ final class Reconciliation implements ContainerdEvents.Heard {
     }
 
     /// Finds the containers of earlier daemons, and returns when their states agree with containerd's tasks.
-    void recover(ContainersSettings settings, ContainerRecords records, Creation creation, VolumeMounts volumes)
+    void recover(ContainersSettings settings, ContainerRecords records, ContainerCreator creation, VolumeMounts volumes)
             throws IOException {
         creation.undoUnfinished();
         var leftovers = new Leftovers(settings);

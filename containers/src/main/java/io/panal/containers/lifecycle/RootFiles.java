@@ -48,7 +48,7 @@ final class RootFiles {
     }
 
     /// All files that the container sees, including its volumes.
-    <T> T of(TrackedContainer container, NetworkNamespace.Work<T> work) throws IOException {
+    <T> T of(TrackedContainer container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         while (container.betweenSteps(container::state) instanceof ContainerState.Running running) {
             var ended = container.ended();
             Optional<T> done = PrivateRoot.ofProcess(running.pid(), work);
@@ -108,7 +108,7 @@ final class RootFiles {
     }
 
     /// The files that a commit would contain: read-only and without volumes.
-    <T> T inLayers(TrackedContainer container, NetworkNamespace.Work<T> work) throws IOException {
+    <T> T inLayers(TrackedContainer container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         Optional<T> done = container.state().isRunning() ? ofTask(container.id(), work) : Optional.empty();
         return done.isPresent() ? done.get() : mounted(frozen(active(container.id())), Map.of(), work);
     }
@@ -116,7 +116,7 @@ final class RootFiles {
     /// Uses the task's own mount: the kernel warns of a second overlay over a layer that is being written to.
     ///
     /// @return empty if the task's files are not mounted, for example because it has just ended
-    private <T> Optional<T> ofTask(String id, NetworkNamespace.Work<T> work) throws IOException {
+    private <T> Optional<T> ofTask(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         Path files = containerd.taskRoot(id);
         var root = Files.createTempDirectory(Files.createDirectories(settings.run()), "root-");
         try {
@@ -139,7 +139,7 @@ final class RootFiles {
     /// The files of an image, read-only.
     ///
     /// @param snapshot the image's topmost; empty if there is no image, and so no files
-    <T> T of(String snapshot, NetworkNamespace.Work<T> work) throws IOException {
+    <T> T of(String snapshot, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return mounted(below(snapshot), Map.of(), work);
     }
 
@@ -228,7 +228,7 @@ final class RootFiles {
                 .orElse("");
     }
 
-    private <T> T mounted(List<Mount> mounts, Map<MountPlan, Path> further, NetworkNamespace.Work<T> work)
+    private <T> T mounted(List<Mount> mounts, Map<MountPlan, Path> further, NetworkNamespace.NamespaceAction<T> work)
             throws IOException {
         var root = Files.createTempDirectory(Files.createDirectories(settings.run()), "root-");
         try {

@@ -10,7 +10,7 @@ import io.panal.containers.store.Containerd;
 import io.panal.containers.store.OrphanedShims;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.kernel.system.ProcessStatus;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
@@ -55,7 +55,7 @@ public final class RuntimeWatch {
             return List.of(Condition.critical(
                     Kind.RUNTIME,
                     "containerd does not respond, so no container starts or stops",
-                    Cure.KILL_CONTAINERD.text(containerd.socket().resolveSibling("containerd.pid"))));
+                    Remedy.KILL_CONTAINERD.text(containerd.socket().resolveSibling("containerd.pid"))));
         }
         killed.values().removeIf(Deadline::isOver);
         List<Condition> found = new ArrayList<>(killed.keySet());
@@ -130,14 +130,14 @@ public final class RuntimeWatch {
             LOG.log(WARNING, () -> "killed the silent shim of a container that has ended id=" + container.id());
             shim.get().destroyForcibly();
             Condition ended = about(
-                    container, "the shim of container %s hung after the container had ended", Cure.SHIM_KILLED.text());
+                    container, "the shim of container %s hung after the container had ended", Remedy.SHIM_KILLED.text());
             killed.put(ended, Deadline.after(RETENTION));
             return ended;
         }
         return about(
                 container,
                 "the shim of container %s does not respond, so its state and health are unknown",
-                shim.map(process -> Cure.KILL_SHIM.text(process.pid())).orElse(Cure.END_SHIM.text()));
+                shim.map(process -> Remedy.KILL_SHIM.text(process.pid())).orElse(Remedy.END_SHIM.text()));
     }
 
     /// @param cause a format for the container's name

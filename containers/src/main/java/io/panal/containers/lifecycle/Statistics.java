@@ -17,7 +17,7 @@ import java.util.Map;
 ///
 /// @param pids current number of processes and threads
 /// @param pidsLimit zero if there is no limit
-public record Statistics(Instant at, Processor processor, Memory memory, long pids, long pidsLimit, Blocks blocks) {
+public record Statistics(Instant at, Cpu processor, Memory memory, long pids, long pidsLimit, BlockIo blocks) {
     private static final long NANOS_PER_MICRO = 1000;
 
     /// @param nanos CPU time on all cores
@@ -25,7 +25,7 @@ public record Statistics(Instant at, Processor processor, Memory memory, long pi
     /// @param coreNanos the processor time by core; empty with control groups of version 2, which do not count it
     /// @param periods number of periods in which the CPU limit applied
     /// @param throttled number of periods in which the container reached the limit
-    public record Processor(
+    public record Cpu(
             long nanos,
             long kernelNanos,
             long userNanos,
@@ -33,7 +33,7 @@ public record Statistics(Instant at, Processor processor, Memory memory, long pi
             long periods,
             long throttled,
             long throttledNanos) {
-        public Processor {
+        public Cpu {
             coreNanos = List.copyOf(coreNanos);
         }
     }
@@ -52,15 +52,15 @@ public record Statistics(Instant at, Processor processor, Memory memory, long pi
     ///
     /// @param bytes transferred bytes
     /// @param requests number of transfers; empty if the kernel does not count them here
-    public record Blocks(List<Moved> bytes, List<Moved> requests) {
-        public Blocks {
+    public record BlockIo(List<BlockIoCounter> bytes, List<BlockIoCounter> requests) {
+        public BlockIo {
             bytes = List.copyOf(bytes);
             requests = List.copyOf(requests);
         }
     }
 
     /// @param operation the kernel's name: `Read`, `read`
-    public record Moved(long major, long minor, String operation, long amount) {}
+    public record BlockIoCounter(long major, long minor, String operation, long amount) {}
 
     /// @param group the container's control group, as an absolute path below the control groups' root
     static Statistics of(Containerd containerd, String id, String group) throws IOException {
@@ -70,7 +70,7 @@ public record Statistics(Instant at, Processor processor, Memory memory, long pi
             throw ContainersException.missing("containerd has no metrics of container %s now".formatted(id));
         }
         try {
-            return of(metrics.getFirst(), ControlGroups.memory(group));
+            return of(metrics.getFirst(), Cgroups.memory(group));
         } catch (InvalidProtocolBufferException broken) {
             throw ContainersException.failed("cannot read the metrics that containerd sent: " + broken.getMessage());
         }
@@ -90,7 +90,7 @@ public record Statistics(Instant at, Processor processor, Memory memory, long pi
         var memory = metrics.getMemory().getUsage();
         return new Statistics(
                 at,
-                new Processor(
+                new Cpu(
                         usage.getTotal(),
                         usage.getKernel(),
                         usage.getUser(),
@@ -101,27 +101,27 @@ public record Statistics(Instant at, Processor processor, Memory memory, long pi
                 new Memory(memory.getUsage(), memory.getMax(), memory.getLimit(), details),
                 metrics.getPids().getCurrent(),
                 metrics.getPids().getLimit(),
-                new Blocks(
+                new BlockIo(
                         moved(metrics.getBlkio().getIoServiceBytesRecursiveList()),
                         moved(metrics.getBlkio().getIoServicedRecursiveList())));
     }
 
-    private static List<Moved> moved(List<BlkIOEntry> entries) {
+    private static List<BlockIoCounter> moved(List<BlkIOEntry> entries) {
         return entries.stream()
-                .map(entry -> new Moved(entry.getMajor(), entry.getMinor(), entry.getOp(), entry.getValue()))
+                .map(entry -> new BlockIoCounter(entry.getMajor(), entry.getMinor(), entry.getOp(), entry.getValue()))
                 .toList();
     }
 
     private static Statistics of(Instant at, io.panal.containerd.cgroups2.Metrics metrics, Map<String, Long> details) {
         var processor = metrics.getCpu();
-        var moved = new ArrayList<Moved>();
+        var moved = new ArrayList<BlockIoCounter>();
         for (var entry : metrics.getIo().getUsageList()) {
-            moved.add(new Moved(entry.getMajor(), entry.getMinor(), "read", entry.getRbytes()));
-            moved.add(new Moved(entry.getMajor(), entry.getMinor(), "write", entry.getWbytes()));
+            moved.add(new BlockIoCounter(entry.getMajor(), entry.getMinor(), "read", entry.getRbytes()));
+            moved.add(new BlockIoCounter(entry.getMajor(), entry.getMinor(), "write", entry.getWbytes()));
         }
         return new Statistics(
                 at,
-                new Processor(
+                new Cpu(
                         processor.getUsageUsec() * NANOS_PER_MICRO,
                         processor.getSystemUsec() * NANOS_PER_MICRO,
                         processor.getUserUsec() * NANOS_PER_MICRO,
@@ -133,6 +133,6 @@ public record Statistics(Instant at, Processor processor, Memory memory, long pi
                         metrics.getMemory().getUsage(), 0, metrics.getMemory().getUsageLimit(), details),
                 metrics.getPids().getCurrent(),
                 metrics.getPids().getLimit(),
-                new Blocks(moved, List.of()));
+                new BlockIo(moved, List.of()));
     }
 }

@@ -6,7 +6,7 @@ import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.NamedPipes;
 import io.panal.kernel.time.Deadline;
-import io.panal.kernel.time.Pace;
+import io.panal.kernel.time.BurstDetector;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
@@ -199,7 +199,7 @@ final class StreamPump implements AutoCloseable {
         while (!closing) {
             try {
                 if (isFilling && !isBehind) {
-                    LockSupport.parkNanos(Pace.GATHERING.toNanos());
+                    LockSupport.parkNanos(BurstDetector.GATHERING.toNanos());
                 }
                 isFilling = false;
                 isBehind = false;

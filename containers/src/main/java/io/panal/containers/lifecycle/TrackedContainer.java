@@ -7,7 +7,7 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.disk.DurableFile;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
@@ -56,7 +56,7 @@ final class TrackedContainer {
     private volatile @Nullable InputPipe input;
 
     /// Reads the state and the health that an earlier daemon has stored, if there are any.
-    TrackedContainer(ContainerRecords.Found found, Path directory, ContainerOutput output, Lifecycle lifecycle) {
+    TrackedContainer(ContainerRecords.LoadedRecord found, Path directory, ContainerOutput output, Lifecycle lifecycle) {
         this.plan = found.kept().plan();
         this.image = found.kept().image();
         this.createdAt = found.createdAt();
@@ -129,15 +129,15 @@ final class TrackedContainer {
     }
 
     /// Runs work between two steps of the container's life.
-    <T> T betweenSteps(NetworkNamespace.Work<T> work) throws IOException {
-        try (var _ = Held.lock(lock)) {
+    <T> T betweenSteps(NetworkNamespace.NamespaceAction<T> work) throws IOException {
+        try (var _ = HeldLock.lock(lock)) {
             return work.run();
         }
     }
 
     /// Starts another process in the container, which [#freezing] waits for.
-    Execution entering(NetworkNamespace.Work<Execution> start) throws IOException {
-        try (var _ = Held.lock(entries.readLock())) {
+    Execution entering(NetworkNamespace.NamespaceAction<Execution> start) throws IOException {
+        try (var _ = HeldLock.lock(entries.readLock())) {
             return start.run();
         }
     }

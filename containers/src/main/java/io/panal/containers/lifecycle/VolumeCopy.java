@@ -69,7 +69,7 @@ final class VolumeCopy {
         // A class cannot be loaded from the host's directories after the root has changed.
         DurableFile unfinished = unfinished(volume);
         var copying =
-                new Copying(from, ROOT.resolve(VOLUME), volume.part().isEmpty() && Files.exists(unfinished.path()));
+                new CopyVisitor(from, ROOT.resolve(VOLUME), volume.part().isEmpty() && Files.exists(unfinished.path()));
         var use = new Object();
         mounts.take(data, use);
         try {
@@ -182,7 +182,7 @@ final class VolumeCopy {
     }
 
     /// Copies directories, regular files and links. What another container has created meanwhile stays.
-    private static final class Copying implements FileTrees.Visitor {
+    private static final class CopyVisitor implements FileTrees.Visitor {
         private final Path from;
         private final Path to;
         /// The copies of files with several names, by device and inode.
@@ -193,7 +193,7 @@ final class VolumeCopy {
         private long skipped;
         private boolean hasContent;
 
-        Copying(Path from, Path to, boolean isRepair) {
+        CopyVisitor(Path from, Path to, boolean isRepair) {
             this.isRepair = isRepair;
             this.from = from;
             this.to = to;

@@ -3,8 +3,8 @@ package io.panal.containers.logs;
 import io.panal.containers.forwarding.Receivers;
 import io.panal.containers.plan.LogPlan;
 import io.panal.core.model.Condition;
-import io.panal.core.model.Cure;
-import io.panal.kernel.system.Held;
+import io.panal.core.model.Remedy;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
@@ -34,11 +34,11 @@ public final class Forwarders implements AutoCloseable {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
     private static final int CONDITIONS_MAX = 4;
 
-    private record Running(LogForwarding work, Thread thread, String receiver) {}
+    private record ActiveForwarder(LogForwarding work, Thread thread, String receiver) {}
 
     private record Loss(Condition condition, Deadline end) {}
 
-    private final Map<String, Running> running = new ConcurrentHashMap<>();
+    private final Map<String, ActiveForwarder> running = new ConcurrentHashMap<>();
     private final Map<String, Loss> losses = new ConcurrentHashMap<>();
     /// Thousands of ended logs may wait for one receiver, so they take turns.
     private final Map<String, ReentrantLock> turns = new ConcurrentHashMap<>();
@@ -64,21 +64,21 @@ public final class Forwarders implements AutoCloseable {
         }
         LogPlan.Forwarding driver = plan.forwarding().get();
         var work = new LogForwarding(driver, log, reason -> lost(driver, reason));
-        Optional<Running> previous =
+        Optional<ActiveForwarder> previous =
                 Optional.ofNullable(running.get(driver.sender().id()));
         previous.ifPresent(Forwarders::stop);
         Thread thread = Thread.ofVirtual().name("log " + driver.sender().id()).unstarted(() -> run(work, previous));
-        running.put(driver.sender().id(), new Running(work, thread, receiver(driver)));
+        running.put(driver.sender().id(), new ActiveForwarder(work, thread, receiver(driver)));
         thread.start();
     }
 
-    private void run(LogForwarding work, Optional<Running> previous) {
+    private void run(LogForwarding work, Optional<ActiveForwarder> previous) {
         try {
             previous.ifPresent(Forwarders::awaitEnd);
             if (!work.log.isEnded()) {
                 work.run();
             } else if (!work.isDone()) {
-                try (var _ = Held.lockInterruptibly(
+                try (var _ = HeldLock.lockInterruptibly(
                         turns.computeIfAbsent(receiver(work.plan), _ -> new ReentrantLock(true)))) {
                     work.run();
                 }
@@ -96,14 +96,14 @@ public final class Forwarders implements AutoCloseable {
     }
 
     /// A line that is on its way may finish, because it would otherwise be sent twice.
-    private static void stop(Running forwarder) {
+    private static void stop(ActiveForwarder forwarder) {
         forwarder.work().isStopped = true;
         if (forwarder.work().waiting.isEmpty()) {
             forwarder.thread().interrupt();
         }
     }
 
-    private static void awaitEnd(Running forwarder) {
+    private static void awaitEnd(ActiveForwarder forwarder) {
         Interrupts.runOrReturn(() -> {
             boolean _ = forwarder.thread().join(DRAIN_TIMEOUT);
         });
@@ -116,7 +116,7 @@ public final class Forwarders implements AutoCloseable {
 
     /// Call this before a container's log is deleted. The file that is open is forwarded for another minute.
     public void drain(String container) {
-        Running forwarder = running.get(container);
+        ActiveForwarder forwarder = running.get(container);
         Interrupts.runOrReturn(() -> {
             if (forwarder != null && !forwarder.thread().join(DRAIN_TIMEOUT)) {
                 Thread.startVirtualThread(() -> Interrupts.runOrReturn(() -> {
@@ -129,7 +129,7 @@ public final class Forwarders implements AutoCloseable {
 
     /// Gives up the lines that still wait.
     void abandon(String container) {
-        Running forwarder = running.remove(container);
+        ActiveForwarder forwarder = running.remove(container);
         if (forwarder != null) {
             forwarder.work().isStopped = true;
             forwarder.thread().interrupt();
@@ -144,7 +144,7 @@ public final class Forwarders implements AutoCloseable {
     private void lost(LogPlan.Forwarding plan, String reason) {
         String cause = "lines of %s were skipped, and have not reached the log receiver (%s): %s"
                 .formatted(plan.sender().name(), receiver(plan), reason);
-        Condition condition = Condition.warning(Condition.Kind.RUNTIME, cause, Cure.MEND_LOG_RECEIVER.text())
+        Condition condition = Condition.warning(Condition.Kind.RUNTIME, cause, Remedy.MEND_LOG_RECEIVER.text())
                 .withSubject("skipped " + receiver(plan));
         if (losses.put(receiver(plan), new Loss(condition, Deadline.after(LOSS_SHOWN))) == null) {
             LOG.log(Level.ERROR, cause);
@@ -156,7 +156,7 @@ public final class Forwarders implements AutoCloseable {
         losses.values().removeIf(loss -> loss.end().isOver());
         Map<String, List<LogForwarding>> byReceiver = running.values().stream()
                 .collect(Collectors.groupingBy(
-                        Running::receiver, Collectors.mapping(Running::work, Collectors.toList())));
+                        ActiveForwarder::receiver, Collectors.mapping(ActiveForwarder::work, Collectors.toList())));
         turns.keySet().retainAll(byReceiver.keySet());
         if (running.values().stream().anyMatch(forwarder -> forwarder.work().localPort != 0)) {
             Set<Integer> ports = Receivers.unansweredPorts();
@@ -191,7 +191,7 @@ public final class Forwarders implements AutoCloseable {
                                 work.plan.sender().name(),
                                 group.size() > 1 ? " and others" : "",
                                 work.failure.orElse("it does not respond")),
-                Cure.START_LOG_RECEIVER.text()));
+                Remedy.START_LOG_RECEIVER.text()));
     }
 
     private static boolean isRecent(LogForwarding work) {
@@ -203,10 +203,10 @@ public final class Forwarders implements AutoCloseable {
     /// The next daemon goes on.
     @Override
     public void close() {
-        List<Running> all = List.copyOf(running.values());
+        List<ActiveForwarder> all = List.copyOf(running.values());
         all.forEach(Forwarders::stop);
         Deadline end = Deadline.after(DRAIN_TIMEOUT);
-        for (Running forwarder : all) {
+        for (ActiveForwarder forwarder : all) {
             Interrupts.runOrReturn(() -> {
                 boolean _ = forwarder.thread().join(end.left());
             });

@@ -6,7 +6,7 @@ import io.panal.core.codec.Codec;
 import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -156,7 +156,7 @@ final class KeptLog implements LogRetention.Log {
             return;
         }
         receiver.attributes(plan.get().details());
-        try (var _ = Held.lock(plainFiles.readLock())) {
+        try (var _ = HeldLock.lock(plainFiles.readLock())) {
             if (isPacked()) {
                 PackedLogs.read(directory.resolve(PACKED), query, receiver);
             } else {

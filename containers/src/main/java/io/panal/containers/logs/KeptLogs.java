@@ -10,7 +10,7 @@ import io.panal.core.model.Task;
 import io.panal.kernel.disk.Directories;
 import io.panal.kernel.system.DiskSpace;
 import io.panal.kernel.system.FileTrees;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
@@ -88,7 +88,7 @@ public final class KeptLogs implements AutoCloseable {
             return false;
         }
         Path directory = root.resolve(container.id());
-        try (var _ = Held.lock(adding)) {
+        try (var _ = HeldLock.lock(adding)) {
             List<Path> files = KeptLog.filesIn(settings.directory(container.id()));
             if (!logs.containsKey(container.id())
                     && files.stream().anyMatch(file -> !file.endsWith(LogPosition.FILE))) {
@@ -143,7 +143,7 @@ public final class KeptLogs implements AutoCloseable {
             return;
         }
         LogQuery lines = query.lines().get();
-        Map<String, Source> sources = new HashMap<>();
+        Map<String, TaskLog> sources = new HashMap<>();
         for (Container container : present) {
             // A follower gets a task that has just begun from its manager's next look.
             if (lines.follow() && !(container.state() instanceof ContainerState.Exited)) {
@@ -152,26 +152,26 @@ public final class KeptLogs implements AutoCloseable {
             KeptTask.of(container)
                     .filter(isSelected)
                     .ifPresent(task -> sources.put(
-                            container.id(), new Source(task, (part, into) -> readPresent(container, part, into))));
+                            container.id(), new TaskLog(task, (part, into) -> readPresent(container, part, into))));
         }
-        var newest = new PriorityQueue<Source>(
-                Comparator.comparing((Source source) -> source.task().endedAt()).reversed());
+        var newest = new PriorityQueue<TaskLog>(
+                Comparator.comparing((TaskLog source) -> source.task().endedAt()).reversed());
         newest.addAll(sources.values());
         for (KeptLog log : logs.values()) {
             if (isSelected.test(log.task())
                     && !log.removedAt().isBefore(lines.since().orElse(Instant.MIN))
                     && (sources.isEmpty() || !sources.containsKey(log.container()))) {
-                newest.add(new Source(log.task(), log::read));
+                newest.add(new TaskLog(log.task(), log::read));
             }
         }
         send(newest, lines, receiver);
     }
 
-    private interface Reading {
+    private interface TaskLogReader {
         void read(LogQuery query, LogReceiver receiver) throws IOException;
     }
 
-    private record Source(KeptTask task, Reading reading) {}
+    private record TaskLog(KeptTask task, TaskLogReader reading) {}
 
     private void readPresent(Container container, LogQuery query, LogReceiver receiver) throws IOException {
         KeptLog meanwhile = logs.get(container.id());
@@ -184,11 +184,11 @@ public final class KeptLogs implements AutoCloseable {
         new LogReader(KeptLog.file(settings.directory(container.id()), plan), query, receiver).read();
     }
 
-    private static void send(PriorityQueue<Source> newest, LogQuery query, LogReceiver receiver) throws IOException {
-        List<Map.Entry<Source, Long>> tails = new ArrayList<>();
+    private static void send(PriorityQueue<TaskLog> newest, LogQuery query, LogReceiver receiver) throws IOException {
+        List<Map.Entry<TaskLog, Long>> tails = new ArrayList<>();
         var missing = new AtomicLong(query.tail());
         while (missing.get() != 0 && !newest.isEmpty()) {
-            Source source = newest.remove();
+            TaskLog source = newest.remove();
             tails.add(Map.entry(source, missing.get()));
             if (missing.get() > 0 && !newest.isEmpty()) {
                 source.reading()
@@ -197,7 +197,7 @@ public final class KeptLogs implements AutoCloseable {
                                 (_, _, _) -> missing.set(Math.max(0, missing.get() - 1)));
             }
         }
-        for (Map.Entry<Source, Long> tail : tails.reversed()) {
+        for (Map.Entry<TaskLog, Long> tail : tails.reversed()) {
             receiver.task(tail.getKey().task());
             tail.getKey().reading().read(query.last(tail.getValue()), receiver);
         }
@@ -205,7 +205,7 @@ public final class KeptLogs implements AutoCloseable {
 
     /// Deletes all logs, so that the next swarm of this host cannot read them.
     public void clear() throws IOException {
-        try (var _ = Held.lock(adding)) {
+        try (var _ = HeldLock.lock(adding)) {
             logs.values().forEach(this::delete);
             FileTrees.delete(root);
         }
@@ -231,7 +231,7 @@ public final class KeptLogs implements AutoCloseable {
     }
 
     private void load(Path directory) throws IOException {
-        try (var _ = Held.lock(adding)) {
+        try (var _ = HeldLock.lock(adding)) {
             Optional<KeptLog.Description> description = KeptLog.describe(directory);
             if (description.isEmpty()) {
                 FileTrees.delete(directory);

@@ -1,7 +1,7 @@
 package io.panal.containers.logs;
 
 import io.panal.containers.plan.LogPlan;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -42,10 +42,10 @@ public final class LogFile implements Closeable {
     record Part(long generation, FileChannel channel) {}
 
     /// One file of the log as it is on the disk.
-    private record Stored(long generation, FileChannel channel, boolean isCompressed) {}
+    private record StoredFile(long generation, FileChannel channel, boolean isCompressed) {}
 
     /// The bytes of a stream after its last line end.
-    private static final class Unfinished {
+    private static final class PartialLine {
         byte[] bytes = new byte[0];
         int length;
 
@@ -62,7 +62,7 @@ public final class LogFile implements Closeable {
     private final LogPlan plan;
     private final LogLines lines;
     private final byte[] attributes;
-    private final Map<LogStream, Unfinished> unfinished = new EnumMap<>(LogStream.class);
+    private final Map<LogStream, PartialLine> unfinished = new EnumMap<>(LogStream.class);
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition grown = lock.newCondition();
     private @Nullable FileChannel channel;
@@ -81,13 +81,13 @@ public final class LogFile implements Closeable {
         this.plan = plan;
         this.attributes = LogLines.attributes(plan);
         for (var stream : LogStream.values()) {
-            unfinished.put(stream, new Unfinished());
+            unfinished.put(stream, new PartialLine());
         }
     }
 
     /// Call this when the container starts. Only then do readers wait for new lines.
     public void begin() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             ended = false;
             mayCompress = plan.compresses();
         }
@@ -95,7 +95,7 @@ public final class LogFile implements Closeable {
 
     /// Whether no more lines follow before the next [#begin].
     boolean isEnded() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             return ended;
         }
     }
@@ -122,7 +122,7 @@ public final class LogFile implements Closeable {
 
     /// Gives up a compression that has not finished. After this and [#close], the files can be deleted.
     public void stopCompressing() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             mayCompress = false;
         }
     }
@@ -132,7 +132,7 @@ public final class LogFile implements Closeable {
         if (!plan.kept()) {
             return;
         }
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             var time = Instant.now();
             lines.clear(attributes);
             split(stream, time, bytes, length);
@@ -158,7 +158,7 @@ public final class LogFile implements Closeable {
         open.add(bytes, start, length);
     }
 
-    private void line(LogStream stream, Instant time, Unfinished open, byte[] bytes, int start, int end) {
+    private void line(LogStream stream, Instant time, PartialLine open, byte[] bytes, int start, int end) {
         if (open.length == 0) {
             lines.add(stream, time, bytes, start, end);
         } else {
@@ -168,8 +168,8 @@ public final class LogFile implements Closeable {
         }
     }
 
-    private Unfinished of(LogStream stream) {
-        return unfinished.computeIfAbsent(stream, _ -> new Unfinished());
+    private PartialLine of(LogStream stream) {
+        return unfinished.computeIfAbsent(stream, _ -> new PartialLine());
     }
 
     private void finish(LogStream stream) throws IOException {
@@ -279,7 +279,7 @@ public final class LogFile implements Closeable {
     private record Compression(long generation, FileChannel plain, FileChannel out) {}
 
     private Optional<Compression> beginCompression(Path partial) throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             isQueued = false;
             for (int age = 1; mayCompress && age < plan.maxFiles(); age++) {
                 if (Files.exists(aged(age))) {
@@ -298,7 +298,7 @@ public final class LogFile implements Closeable {
 
     /// Rotations may have renamed or deleted the file meanwhile.
     private void endCompression(long ofGeneration, Path partial) throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             long age = generation - ofGeneration;
             if (mayCompress && age < plan.maxFiles()) {
                 Files.move(partial, compressed(age), StandardCopyOption.ATOMIC_MOVE);
@@ -320,10 +320,10 @@ public final class LogFile implements Closeable {
 
     /// All current files of the log, oldest first. The caller closes them.
     List<Part> parts() throws IOException {
-        var stored = new ArrayList<Stored>();
+        var stored = new ArrayList<StoredFile>();
         var parts = new ArrayList<Part>();
         try {
-            try (var _ = Held.lock(lock)) {
+            try (var _ = HeldLock.lock(lock)) {
                 for (int age = plan.maxFiles() - 1; age >= 0; age--) {
                     stored(generation - age).ifPresent(stored::add);
                 }
@@ -369,18 +369,18 @@ public final class LogFile implements Closeable {
     }
 
     /// After a crash, a file may be there in both forms. They have the same lines.
-    private Optional<Stored> stored(long ofGeneration) throws IOException {
+    private Optional<StoredFile> stored(long ofGeneration) throws IOException {
         long age = generation - ofGeneration;
         for (Path file : List.of(aged(age), compressed(age))) {
             if (Files.exists(file)) {
-                return Optional.of(new Stored(ofGeneration, FileChannel.open(file), !file.equals(aged(age))));
+                return Optional.of(new StoredFile(ofGeneration, FileChannel.open(file), !file.equals(aged(age))));
             }
         }
         return Optional.empty();
     }
 
     /// Call this without the lock, because it may take long.
-    private Part readable(Stored file) throws IOException {
+    private Part readable(StoredFile file) throws IOException {
         return new Part(
                 file.generation(),
                 file.isCompressed()
@@ -394,8 +394,8 @@ public final class LogFile implements Closeable {
     /// @param position the end of what it has read
     /// @return the same part if it has grown, or the next one; empty at the log's end
     Optional<Part> next(Optional<Part> part, long position) throws IOException, InterruptedException {
-        Optional<Stored> following;
-        try (var _ = Held.lockInterruptibly(lock)) {
+        Optional<StoredFile> following;
+        try (var _ = HeldLock.lockInterruptibly(lock)) {
             while (true) {
                 if (part.isPresent() && part.get().channel().size() > position) {
                     return part;
@@ -410,9 +410,9 @@ public final class LogFile implements Closeable {
         return following.isEmpty() ? Optional.empty() : Optional.of(readable(following.get()));
     }
 
-    private Optional<Stored> following(long after) throws IOException {
+    private Optional<StoredFile> following(long after) throws IOException {
         for (long next = Math.max(after, generation - plan.maxFiles()) + 1; next <= generation; next++) {
-            Optional<Stored> file = stored(next);
+            Optional<StoredFile> file = stored(next);
             if (file.isPresent()) {
                 return file;
             }

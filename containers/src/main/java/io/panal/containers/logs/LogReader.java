@@ -16,7 +16,7 @@ public final class LogReader {
     private static final int PIECE_BYTES = 64 << 10;
 
     /// Ends the reading after the last selected line.
-    private static final class Passed extends IOException {
+    private static final class UntilReachedException extends IOException {
         private static final long serialVersionUID = 1L;
     }
 
@@ -48,7 +48,7 @@ public final class LogReader {
             if (query.follow()) {
                 follow(parts.isEmpty() ? Optional.empty() : Optional.of(parts.getLast()), position);
             }
-        } catch (Passed _) {
+        } catch (UntilReachedException _) {
             return;
         } catch (InterruptedException _) {
             throw Interrupts.failure("interrupted while following a log");
@@ -163,7 +163,7 @@ public final class LogReader {
 
     private void select(LogStream stream, Instant time, ByteBuffer text) throws IOException {
         if (query.until().isPresent() && !time.isBefore(query.until().get())) {
-            throw new Passed();
+            throw new UntilReachedException();
         }
         if (query.wants(stream, time)) {
             receiver.line(stream, time, text);

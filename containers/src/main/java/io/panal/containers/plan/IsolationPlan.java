@@ -28,7 +28,7 @@ public record IsolationPlan(
         List<Device> devices,
         List<DeviceRule> rules,
         int killScore,
-        Optional<Further> further) {
+        Optional<ExtraSettings> further) {
     /// Name that disables AppArmor for a container.
     public static final String UNCONFINED = "unconfined";
 
@@ -75,16 +75,16 @@ public record IsolationPlan(
     /// @param vendorDevices devices that vendors describe; the container gets them at each start
     /// @param runtime a name in [Runtimes]; empty for runc
     /// @param writableGroups whether it may change its control groups; by default only if it is privileged
-    public record Further(
+    public record ExtraSettings(
             Map<String, String> annotations,
             List<DiskRate> rates,
             Optional<List<CdiRequest>> vendorDevices,
             Optional<String> runtime,
             Optional<Boolean> writableGroups) {
-        public static final Further NONE =
-                new Further(Map.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
+        public static final ExtraSettings NONE =
+                new ExtraSettings(Map.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
-        public Further {
+        public ExtraSettings {
             annotations = new TreeMap<>(annotations);
             rates = List.copyOf(rates);
             vendorDevices = vendorDevices.map(List::copyOf);

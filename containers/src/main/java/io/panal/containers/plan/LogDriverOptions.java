@@ -38,7 +38,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
     /// The data of a container that attributes and tags are made of.
     ///
     /// @param environment `NAME=value`
-    public record Subject(
+    public record ContainerMetadata(
             String id,
             String name,
             String image,
@@ -47,7 +47,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
             List<String> environment) {}
 
     /// @throws ContainersException if an option is invalid; with dockerd's message if it has one
-    public LogPlan plan(Subject subject) throws ContainersException {
+    public LogPlan plan(ContainerMetadata subject) throws ContainersException {
         if (driver.equals("none")) {
             return new LogPlan(false, 0, 1);
         }
@@ -84,7 +84,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         return requested;
     }
 
-    private LogPlan.Forwarding forwarding(Subject subject, Map<String, String> attributes) {
+    private LogPlan.Forwarding forwarding(ContainerMetadata subject, Map<String, String> attributes) {
         Map<String, String> chosen = new TreeMap<>(attributes);
         String tag = chosen.remove("tag");
         return new LogPlan.Forwarding(
@@ -138,7 +138,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         return ContainersException.invalid(reason);
     }
 
-    private Map<String, String> attributes(Subject subject) throws ContainersException {
+    private Map<String, String> attributes(ContainerMetadata subject) throws ContainersException {
         Map<String, String> variables = new TreeMap<>();
         for (String pair : subject.environment()) {
             String[] parts = pair.split("=", 2);
@@ -168,7 +168,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         });
     }
 
-    private static String tag(String template, Subject subject) throws ContainersException {
+    private static String tag(String template, ContainerMetadata subject) throws ContainersException {
         String imageId = subject.imageId().replaceFirst("^sha256:", "");
         var text = new StringBuilder();
         Matcher words = WORD.matcher(template);

@@ -40,14 +40,14 @@ public sealed interface MountPlan {
     /// A file or directory of the host. It must exist.
     ///
     /// @param propagation the user's choice, as mount(8) names it; empty for none
-    /// @param below how to treat file systems that are mounted below the source; empty for [Below#SAME]
+    /// @param below how to treat file systems that are mounted below the source; empty for [Submounts#SAME]
     /// @param overlapsDaemon whether the source contains the daemon's data root, or lies in it
     record Bind(
             String source,
             String target,
             boolean readOnly,
             String propagation,
-            Optional<Below> below,
+            Optional<Submounts> below,
             Optional<Boolean> overlapsDaemon)
             implements MountPlan {
         public Bind(String source, String target, boolean readOnly, String propagation) {
@@ -67,7 +67,7 @@ public sealed interface MountPlan {
     }
 
     /// How to treat file systems that are mounted below the source.
-    enum Below {
+    enum Submounts {
         /// They are read-only if the mount is, provided that the kernel supports it (5.12 and later).
         SAME,
         /// They are writable, even if the mount is read-only.

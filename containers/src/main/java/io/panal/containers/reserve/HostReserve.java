@@ -3,7 +3,7 @@ package io.panal.containers.reserve;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.kernel.system.CgroupShares;
 import io.panal.kernel.system.CgroupShares.Use;
 import io.panal.kernel.time.Deadline;
@@ -31,19 +31,19 @@ public final class HostReserve {
     private final CgroupShares groups;
     private final String parent;
     private final Optional<Long> reservedBytes;
-    private final Supplier<List<Tenant>> running;
-    private Map<String, Kills> kills = Map.of();
+    private final Supplier<List<RunningContainer>> running;
+    private Map<String, OomKills> kills = Map.of();
     private long killsOfHost = -1;
 
     /// A running container.
     ///
     /// @param service empty if it is no task
     /// @param group its control group
-    public record Tenant(String name, String service, String group) {}
+    public record RunningContainer(String name, String service, String group) {}
 
-    private record Kills(long count, Deadline forgotten) {}
+    private record OomKills(long count, Deadline forgotten) {}
 
-    private interface Reading {
+    private interface CgroupCounter {
         long of(String group) throws IOException;
     }
 
@@ -51,7 +51,7 @@ public final class HostReserve {
     ///   stays
     /// @param reservedBytes empty for [#defaultReserve]; 0 sets no limit of memory
     public HostReserve(
-            CgroupShares groups, String parent, Optional<Long> reservedBytes, Supplier<List<Tenant>> running) {
+            CgroupShares groups, String parent, Optional<Long> reservedBytes, Supplier<List<RunningContainer>> running) {
         this.groups = groups;
         this.parent = parent;
         this.reservedBytes = reservedBytes;
@@ -69,7 +69,7 @@ public final class HostReserve {
             return List.of(Condition.note(
                     Kind.MEMORY,
                     "the kernel counts no memory of containers, so none is kept back",
-                    Cure.COUNT_MEMORY.text()));
+                    Remedy.COUNT_MEMORY.text()));
         }
         Use host = groups.memoryOfHost();
         Use share = groups.memory(parent);
@@ -83,19 +83,19 @@ public final class HostReserve {
         }
         List<Condition> found = new ArrayList<>(killed());
         if (desired - share.used() < Math.min(desired / 12, 256 * MIB)) {
-            Optional<Tenant> largest = largest(group -> groups.memory(group).used());
+            Optional<RunningContainer> largest = largest(group -> groups.memory(group).used());
             found.add(Condition.critical(
                     Kind.MEMORY,
                     "memory has run out: containers use %d of their %d MiB%s"
                             .formatted(share.used() / MIB, desired / MIB, mostBy(largest)),
                     largest.map(tenant -> limitOfMemory(tenant, desired / 2 / MIB))
-                            .orElse(Cure.ADD_MEMORY.text())));
+                            .orElse(Remedy.ADD_MEMORY.text())));
         } else if (host.left() < Math.min(host.limit() / 25, 128 * MIB)) {
             found.add(Condition.critical(
                     Kind.MEMORY,
                     "memory has run out: %d of %d MiB are in use, %d of them by containers"
                             .formatted(host.used() / MIB, host.limit() / MIB, share.used() / MIB),
-                    Cure.RESERVE_MEMORY.text()));
+                    Remedy.RESERVE_MEMORY.text()));
         }
         return found;
     }
@@ -109,13 +109,13 @@ public final class HostReserve {
                 && kills.values().stream().allMatch(tally -> tally.forgotten().isOver())) {
             return List.of();
         }
-        Map<String, Kills> next = new HashMap<>();
+        Map<String, OomKills> next = new HashMap<>();
         List<Condition> found = new ArrayList<>();
-        for (Tenant tenant : running.get()) {
+        for (RunningContainer tenant : running.get()) {
             long count = read(tenant, groups::killed);
-            Kills tally = Optional.ofNullable(kills.get(tenant.group()))
+            OomKills tally = Optional.ofNullable(kills.get(tenant.group()))
                     .filter(known -> known.count() == count)
-                    .orElseGet(() -> new Kills(
+                    .orElseGet(() -> new OomKills(
                             count, Deadline.after(count > 0 && before >= 0 ? KILL_RETENTION : Duration.ZERO)));
             next.put(tenant.group(), tally);
             if (tally.forgotten().isOver()) {
@@ -126,7 +126,7 @@ public final class HostReserve {
                                 Kind.MEMORY,
                                 "%s has lost %d of its processes at its own limit of memory"
                                         .formatted(tenant.name(), count),
-                                Cure.RAISE_LIMIT.text())
+                                Remedy.RAISE_LIMIT.text())
                         .withSubject(tenant.name()));
             } else {
                 found.add(Condition.warning(
@@ -147,7 +147,7 @@ public final class HostReserve {
             return List.of(Condition.note(
                     Kind.PROCESSES,
                     "the kernel counts no processes of containers, so none are kept back",
-                    Cure.COUNT_PROCESSES.text()));
+                    Remedy.COUNT_PROCESSES.text()));
         }
         Use host = groups.processesOfHost();
         Use share = groups.processes(parent);
@@ -162,7 +162,7 @@ public final class HostReserve {
         if (Math.min(limit - share.used(), host.left()) > PROCESSES_OF_START) {
             return List.of();
         }
-        Optional<Tenant> largest = share.used() > host.used() / 5
+        Optional<RunningContainer> largest = share.used() > host.used() / 5
                 ? largest(group -> groups.processes(group).used())
                 : Optional.empty();
         return List.of(Condition.critical(
@@ -170,18 +170,18 @@ public final class HostReserve {
                 "processes have run out: %d of %d are in use, %d of them by containers%s"
                         .formatted(host.used(), host.limit(), share.used(), mostBy(largest)),
                 largest.map(tenant -> limitOfProcesses(tenant, Math.max(PROCESSES_OF_START, limit / 4)))
-                        .orElse(Cure.STOP_PROGRAMS.text())));
+                        .orElse(Remedy.STOP_PROGRAMS.text())));
     }
 
     private long allowed(long desired, Use share) {
         return parent.equals(ContainersSettings.CGROUP) ? desired : Math.min(desired, share.limit());
     }
 
-    private Optional<Tenant> largest(Reading reading) {
+    private Optional<RunningContainer> largest(CgroupCounter reading) {
         return running.get().stream().max(Comparator.comparingLong(tenant -> read(tenant, reading)));
     }
 
-    private static long read(Tenant tenant, Reading reading) {
+    private static long read(RunningContainer tenant, CgroupCounter reading) {
         try {
             return reading.of(tenant.group());
         } catch (IOException justEnded) {
@@ -189,19 +189,19 @@ public final class HostReserve {
         }
     }
 
-    private static String mostBy(Optional<Tenant> largest) {
+    private static String mostBy(Optional<RunningContainer> largest) {
         return largest.map(tenant -> "; the largest is " + tenant.name()).orElse("");
     }
 
-    private static String limitOfMemory(Tenant tenant, long mebibytes) {
+    private static String limitOfMemory(RunningContainer tenant, long mebibytes) {
         return tenant.service().isEmpty()
-                ? Cure.LIMIT_CONTAINER_MEMORY.text(mebibytes, tenant.name())
-                : Cure.LIMIT_SERVICE_MEMORY.text(mebibytes, tenant.service());
+                ? Remedy.LIMIT_CONTAINER_MEMORY.text(mebibytes, tenant.name())
+                : Remedy.LIMIT_SERVICE_MEMORY.text(mebibytes, tenant.service());
     }
 
-    private static String limitOfProcesses(Tenant tenant, long count) {
+    private static String limitOfProcesses(RunningContainer tenant, long count) {
         return tenant.service().isEmpty()
-                ? Cure.LIMIT_CONTAINER_PROCESSES.text(count, tenant.name())
-                : Cure.LIMIT_SERVICE_PROCESSES.text(count, tenant.service());
+                ? Remedy.LIMIT_CONTAINER_PROCESSES.text(count, tenant.name())
+                : Remedy.LIMIT_SERVICE_PROCESSES.text(count, tenant.service());
     }
 }

@@ -4,7 +4,7 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -88,7 +88,7 @@ public final class AppArmor {
                         Kind.RUNTIME,
                         "AppArmor does not confine container %s%s"
                                 .formatted(first, names.size() > 1 ? " and %d more".formatted(names.size() - 1) : ""),
-                        Cure.REPLACE_UNCONFINED.text()));
+                        Remedy.REPLACE_UNCONFINED.text()));
     }
 
     private static boolean isUnconfined(ContainerState.Running running) {
@@ -134,7 +134,7 @@ public final class AppArmor {
             loadFailure = Optional.of(Condition.warning(
                     Kind.RUNTIME,
                     "containers run unconfined, because apparmor_parser failed: " + said,
-                    Cure.REPAIR_APPARMOR.text()));
+                    Remedy.REPAIR_APPARMOR.text()));
         } catch (IOException missing) {
             LOG.log(
                     Level.WARNING,
@@ -144,8 +144,8 @@ public final class AppArmor {
             // An administrator may have left the package out on purpose.
             loadFailure = Optional.of(
                     Files.exists(PARSER)
-                            ? Condition.warning(Kind.RUNTIME, cause, Cure.REPAIR_APPARMOR.text())
-                            : Condition.note(Kind.RUNTIME, cause, Cure.REPAIR_APPARMOR.text()));
+                            ? Condition.warning(Kind.RUNTIME, cause, Remedy.REPAIR_APPARMOR.text())
+                            : Condition.note(Kind.RUNTIME, cause, Remedy.REPAIR_APPARMOR.text()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {

@@ -28,14 +28,14 @@ public final class MountTargets {
     private static final List<Path> OF_KERNEL = List.of(Path.of("/dev"), Path.of("/proc"), Path.of("/sys"));
     private static final int STEPS_MAX = 255;
 
-    private final List<Mounted> mounted = new ArrayList<>();
+    private final List<ResolvedMount> mounted = new ArrayList<>();
 
     /// @param place the path in the container, without links
     /// @param source the path on the host; empty if the mount contains no links
-    private record Mounted(Path place, Optional<Path> source) {}
+    private record ResolvedMount(Path place, Optional<Path> source) {}
 
     private MountTargets(Path files) {
-        mounted.add(new Mounted(ROOT, Optional.of(files)));
+        mounted.add(new ResolvedMount(ROOT, Optional.of(files)));
     }
 
     /// Call it just before the runtime, because hooks and `docker cp` write to a container that has not started.
@@ -116,7 +116,7 @@ public final class MountTargets {
         if (place.equals(ROOT)) {
             throw refused(target, "leads to /");
         }
-        mounted.add(new Mounted(place, source));
+        mounted.add(new ResolvedMount(place, source));
     }
 
     private static List<String> names(String path) {
@@ -125,7 +125,7 @@ public final class MountTargets {
 
     /// The text of the link at a path whose directories are no links; empty if there is no link.
     private Optional<String> link(Path path) throws IOException {
-        Mounted top = mounted.reversed().stream()
+        ResolvedMount top = mounted.reversed().stream()
                 .filter(mount -> path.startsWith(mount.place()))
                 .findFirst()
                 .orElseThrow();

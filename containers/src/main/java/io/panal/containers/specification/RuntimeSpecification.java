@@ -66,8 +66,8 @@ public record RuntimeSpecification(
         return plan.host().isolation();
     }
 
-    private IsolationPlan.Further further() {
-        return isolation().further().orElse(IsolationPlan.Further.NONE);
+    private IsolationPlan.ExtraSettings further() {
+        return isolation().further().orElse(IsolationPlan.ExtraSettings.NONE);
     }
 
     private void diskRates(ObjectNode resources) throws IOException {
@@ -166,11 +166,11 @@ public record RuntimeSpecification(
         switch (plan) {
             case MountPlan.Bind bind -> {
                 var options = new ArrayList<String>();
-                var below = bind.below().orElse(MountPlan.Below.SAME);
-                options.add(below == MountPlan.Below.ABSENT ? "bind" : "rbind");
+                var below = bind.below().orElse(MountPlan.Submounts.SAME);
+                options.add(below == MountPlan.Submounts.ABSENT ? "bind" : "rbind");
                 options.add(bind.readOnly() ? "ro" : "rw");
                 if (bind.readOnly()
-                        && below == MountPlan.Below.SAME
+                        && below == MountPlan.Submounts.SAME
                         && KernelVersion.ofHost().hasRecursiveReadOnly()
                         && !Files.isRegularFile(Path.of(bind.source()))) {
                     options.add("rro");

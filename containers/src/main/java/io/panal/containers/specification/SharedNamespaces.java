@@ -20,7 +20,7 @@ public final class SharedNamespaces {
     private static final String MEMORY = "shm";
 
     /// Finds the first process of a running container.
-    public interface Processes {
+    public interface PidLookup {
         Optional<Integer> of(String id);
     }
 
@@ -41,7 +41,7 @@ public final class SharedNamespaces {
     /// Mounts the namespaces before a container starts.
     ///
     /// @throws ContainersException if the other container does not run
-    public static void enter(ContainerPlan plan, ContainersSettings settings, Processes processes) throws IOException {
+    public static void enter(ContainerPlan plan, ContainersSettings settings, PidLookup processes) throws IOException {
         Path directory = settings.directory(plan.id());
         leave(plan, directory);
         IsolationPlan isolation = plan.host().isolation();

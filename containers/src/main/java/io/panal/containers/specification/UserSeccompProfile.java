@@ -22,15 +22,15 @@ final class UserSeccompProfile {
     /// The values that the rules' conditions are compared with.
     ///
     /// @param kernel the kernel's version in the form of `uname -r`
-    record Setting(Set<String> capabilities, String kernel) {}
+    record RuleContext(Set<String> capabilities, String kernel) {}
 
-    private final Setting setting;
+    private final RuleContext setting;
 
     UserSeccompProfile(List<String> capabilities) {
-        this(new Setting(Set.copyOf(capabilities), System.getProperty("os.version")));
+        this(new RuleContext(Set.copyOf(capabilities), System.getProperty("os.version")));
     }
 
-    UserSeccompProfile(Setting setting) {
+    UserSeccompProfile(RuleContext setting) {
         this.setting = setting;
     }
 

@@ -26,14 +26,15 @@ public final class VolumeMounts {
     private static final String PARTS = "parts";
 
     /// The users of a volume: ids of containers, and objects of callers that work on its files.
-    private static final class Use {
+    private static final class VolumeUsers {
         private final Set<Object> users = new HashSet<>();
     }
 
     private final ContainersSettings settings;
     private final ImageMounts images;
-    /// Holds the users by the volumes' directories. No thread waits for a server while it has the lock of a [Use].
-    private final Map<Path, Use> uses = new ConcurrentHashMap<>();
+    /// Holds the users by the volumes' directories. No thread waits for a server while it has the lock of a
+    /// [VolumeUsers].
+    private final Map<Path, VolumeUsers> uses = new ConcurrentHashMap<>();
 
     public VolumeMounts(ContainersSettings settings, LayerFiles layers) {
         this.settings = settings;
@@ -159,7 +160,7 @@ public final class VolumeMounts {
     }
 
     /// Runs work on the files of a container with its volumes mounted, whether the container runs or not.
-    public <T> T during(Container container, NetworkNamespace.Work<T> work) throws IOException {
+    public <T> T during(Container container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         refuseFrozen(container.plan());
         requireResponses(container.plan());
         var user = new Object();
@@ -211,7 +212,7 @@ public final class VolumeMounts {
     private Optional<VolumeDevice> retain(Path data, Object user) throws IOException {
         Optional<VolumeDevice> device = findDevice(data);
         if (device.isPresent()) {
-            Use use = uses.computeIfAbsent(data, _ -> new Use());
+            VolumeUsers use = uses.computeIfAbsent(data, _ -> new VolumeUsers());
             synchronized (use) {
                 use.users.add(user);
             }
@@ -223,7 +224,7 @@ public final class VolumeMounts {
     public void release(Path data, Object user) throws IOException {
         Optional<VolumeDevice> device = findDevice(data);
         if (device.isPresent()) {
-            Use use = uses.computeIfAbsent(data, _ -> new Use());
+            VolumeUsers use = uses.computeIfAbsent(data, _ -> new VolumeUsers());
             synchronized (use) {
                 use.users.remove(user);
                 // The next user may join a mount that is about to return, and would then get the bare directory.

@@ -83,7 +83,7 @@ public final class Volumes {
         }
     }
 
-    private record About(Instant createdAt, Map<String, String> labels, Map<String, String> options) {}
+    private record VolumeMetadata(Instant createdAt, Map<String, String> labels, Map<String, String> options) {}
 
     /// The path on this host for the source of a bind mount, see [DockerPaths].
     public Path found(String source) throws IOException {
@@ -108,19 +108,19 @@ public final class Volumes {
     /// @param driver empty for the default
     /// @param options the options of the driver: `type`, `device` and `o`
     /// @param subpath the part of the volume to mount; empty for all of it
-    public record Wish(String name, String driver, Map<String, String> options, String subpath) {
+    public record RequestedVolume(String name, String driver, Map<String, String> options, String subpath) {
         /// A request without options.
-        public static Wish of(String name) {
-            return new Wish(name, "", Map.of(), "");
+        public static RequestedVolume of(String name) {
+            return new RequestedVolume(name, "", Map.of(), "");
         }
 
         /// The request that a mount contains.
         ///
         /// @param source the volume's name; if empty, a new name is chosen
-        public static Wish of(String source, Optional<ContainerSpec.Mount.VolumeOptions> asked) {
+        public static RequestedVolume of(String source, Optional<ContainerSpec.Mount.VolumeOptions> asked) {
             Optional<ContainerSpec.Mount.LogDriverLike> driver =
                     asked.flatMap(ContainerSpec.Mount.VolumeOptions::driverConfig);
-            return new Wish(
+            return new RequestedVolume(
                     source.isEmpty() ? freshName() : source,
                     driver.map(ContainerSpec.Mount.LogDriverLike::name).orElse(""),
                     driver.map(ContainerSpec.Mount.LogDriverLike::options).orElse(Map.of()),
@@ -184,7 +184,7 @@ public final class Volumes {
     /// Finds or creates a volume. As in Docker, an existing volume keeps its labels and options.
     ///
     /// @throws IllegalArgumentException if the name is invalid
-    public synchronized Volume ensure(Wish wish, Map<String, String> labels) throws IOException {
+    public synchronized Volume ensure(RequestedVolume wish, Map<String, String> labels) throws IOException {
         String name = wish.name();
         if (!isName(name)) {
             throw new IllegalArgumentException("invalid name for a volume: " + name);
@@ -202,7 +202,7 @@ public final class Volumes {
             dropClaim(folder.resolve(DATA));
             new DurableFile(folder.resolve(IN_DOCKER)).remove();
         }
-        var about = new About(Instant.now(), new TreeMap<>(labels), new TreeMap<>(wish.options()));
+        var about = new VolumeMetadata(Instant.now(), new TreeMap<>(labels), new TreeMap<>(wish.options()));
         // The description is written first, so that a volume with files always has one.
         new DurableFile(folder.resolve(ABOUT)).replace(Codec.JSON.write(about));
         if (ANONYMOUS.matcher(name).matches()) {
@@ -228,7 +228,7 @@ public final class Volumes {
                 name,
                 Files.exists(about)
                         ? read(about)
-                        : new About(
+                        : new VolumeMetadata(
                                 Files.getLastModifiedTime(root.resolve(name)).toInstant(), Map.of(), Map.of())));
     }
 
@@ -241,9 +241,9 @@ public final class Volumes {
         }
     }
 
-    private static About read(Path file) throws IOException {
+    private static VolumeMetadata read(Path file) throws IOException {
         try {
-            return Objects.requireNonNull(Codec.JSON.read(Files.readAllBytes(file), About.class), "it is empty");
+            return Objects.requireNonNull(Codec.JSON.read(Files.readAllBytes(file), VolumeMetadata.class), "it is empty");
         } catch (RuntimeException damaged) {
             throw ContainersException.failed(
                     "%s is damaged (%s): restore it, or delete it to keep the volume without labels and options"
@@ -251,7 +251,7 @@ public final class Volumes {
         }
     }
 
-    private Volume volume(String name, About about) {
+    private Volume volume(String name, VolumeMetadata about) {
         Path data = root.resolve(name).resolve(DATA);
         return new Volume(name, about.createdAt(), about.labels(), about.options(), data);
     }
@@ -352,7 +352,7 @@ public final class Volumes {
         if (!hasData(folder)) {
             dropClaim(folder.resolve(DATA));
             new DurableFile(folder.resolve(ABOUT))
-                    .write(Codec.JSON.write(new About(Instant.now(), new TreeMap<>(labels), Map.of())));
+                    .write(Codec.JSON.write(new VolumeMetadata(Instant.now(), new TreeMap<>(labels), Map.of())));
             DurableFile.flush(root);
         }
         rename.run(folder.resolve(DATA));
@@ -373,7 +373,7 @@ public final class Volumes {
     /// @throws IOException also if a volume has the name
     public synchronized void install(Path folder, String name, Map<String, String> labels) throws IOException {
         new DurableFile(folder.resolve(ABOUT))
-                .write(Codec.JSON.write(new About(Instant.now(), new TreeMap<>(labels), Map.of())));
+                .write(Codec.JSON.write(new VolumeMetadata(Instant.now(), new TreeMap<>(labels), Map.of())));
         if (find(name).isEmpty()) {
             // What is left of a volume whose files somebody has deleted.
             remove(name);

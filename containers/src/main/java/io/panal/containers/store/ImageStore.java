@@ -19,7 +19,7 @@ import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.memory.MemoryOwner;
 import io.panal.kernel.system.FileTrees;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.OpenFile;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.FileInputStream;
@@ -82,14 +82,14 @@ public final class ImageStore {
 
     /// By digest of the manifest or index, whose content never changes. Lists of images share these values, so
     /// the limit for their sum limits the lists too.
-    private final Map<String, Described> described = new ConcurrentHashMap<>();
+    private final Map<String, ImageMetadata> described = new ConcurrentHashMap<>();
 
     private final long mostMemoryBytes;
     private final MemoryAccount.Claim memory =
             MemoryAccount.OF_DAEMON.open(new MemoryOwner("images", 100), "the settings");
 
     /// @param itself the platform's manifest
-    private record Described(
+    private record ImageMetadata(
             ImageManifest itself,
             Manifest manifest,
             ImageConfiguration configuration,
@@ -122,14 +122,14 @@ public final class ImageStore {
     /// Begins to add an image.
     public ImageImport begin() throws ContainersException {
         var making = new ImageImport(containerd, this);
-        try (var _ = Held.lock(eviction)) {
+        try (var _ = HeldLock.lock(eviction)) {
             imports.add(making);
         }
         return making;
     }
 
     void ended(ImageImport making) {
-        try (var _ = Held.lock(eviction)) {
+        try (var _ = HeldLock.lock(eviction)) {
             imports.remove(making);
         }
     }
@@ -169,7 +169,7 @@ public final class ImageStore {
     ///
     /// @return false if it was used after `lastUse`, has become its user's, or an import is in progress
     public boolean evict(String digest, Instant lastUse) throws ContainersException {
-        try (var _ = Held.lock(eviction)) {
+        try (var _ = HeldLock.lock(eviction)) {
             if (!imports.isEmpty() || !cached.isUnusedSince(digest, lastUse)) {
                 return false;
             }
@@ -182,7 +182,7 @@ public final class ImageStore {
 
     /// Looks a name up for somebody who is about to use its image, which then stays for a while.
     private @Nullable Descriptor used(String name) {
-        try (var _ = Held.lock(eviction)) {
+        try (var _ = HeldLock.lock(eviction)) {
             var target = names.get(name);
             if (target != null) {
                 cached.use(target.getDigest());
@@ -525,7 +525,7 @@ public final class ImageStore {
         return new StoredImage(itsNames, digest, known.layers, known.created, known.configuration);
     }
 
-    private Described known(String digest) throws ContainersException {
+    private ImageMetadata known(String digest) throws ContainersException {
         var known = described.get(digest);
         try {
             return known == null ? remember(digest, load(digest)) : known;
@@ -534,7 +534,7 @@ public final class ImageStore {
         }
     }
 
-    private synchronized Described remember(String digest, Described image) throws ContainersException {
+    private synchronized ImageMetadata remember(String digest, ImageMetadata image) throws ContainersException {
         long bytes = describedBytes() + (described.containsKey(digest) ? 0 : image.memoryBytes());
         if (bytes > mostMemoryBytes || !memory.tryResize(bytes, mostMemoryBytes / 4)) {
             throw ContainersException.failed("too many images, or too large settings in them, for the daemon's memory: "
@@ -544,7 +544,7 @@ public final class ImageStore {
     }
 
     private long describedBytes() {
-        return described.values().stream().mapToLong(Described::memoryBytes).sum();
+        return described.values().stream().mapToLong(ImageMetadata::memoryBytes).sum();
     }
 
     private boolean isLastName(String name, Descriptor target) {
@@ -553,7 +553,7 @@ public final class ImageStore {
                         .allMatch(other -> other.equals(name) || other.startsWith(BUILD_STEP));
     }
 
-    private Described load(String digest) throws ContainersException {
+    private ImageMetadata load(String digest) throws ContainersException {
         var document = readChecked(digest);
         var manifest = ImageDocuments.manifest(document);
         if (manifest.isEmpty()) {
@@ -568,7 +568,7 @@ public final class ImageStore {
         var configuration = ImageDocuments.configuration(id, readChecked(id));
         var itself = new ImageManifest(ImageDocuments.mediaType(document), digest, document.length);
         long memoryBytes = ImageDocuments.memoryBytes(manifest.get(), configuration, itself.mediaType());
-        return new Described(
+        return new ImageMetadata(
                 itself, manifest.get(), configuration, measured(configuration), createdAt(configuration), memoryBytes);
     }
 

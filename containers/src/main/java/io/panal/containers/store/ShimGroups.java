@@ -1,6 +1,6 @@
 package io.panal.containers.store;
 
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.ProcessStatus;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
@@ -27,7 +27,7 @@ public final class ShimGroups {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CALL_LIMIT = Duration.ofSeconds(3);
 
-    private final Map<Lane, Group> open = new HashMap<>();
+    private final Map<GroupKey, Group> open = new HashMap<>();
 
     /// The newest groups, whose containers may not have started yet.
     private final SequencedMap<String, Group> recent = new LinkedHashMap<>();
@@ -36,7 +36,7 @@ public final class ShimGroups {
         T run() throws IOException;
     }
 
-    private record Lane(String stack, boolean isEven) {}
+    private record GroupKey(String stack, boolean isEven) {}
 
     private static final class Group {
         final String name = UUID.randomUUID().toString();
@@ -60,7 +60,7 @@ public final class ShimGroups {
     ///
     /// @param stack empty for the services outside any stack, which only administrators create
     public synchronized String next(String stack, int slot) {
-        var lane = new Lane(stack, slot % 2 == 0);
+        var lane = new GroupKey(stack, slot % 2 == 0);
         Group group = open.get(lane);
         if (group == null || group.given == SIZE || group.hangs()) {
             group = new Group();
@@ -107,7 +107,7 @@ public final class ShimGroups {
             return call.run();
         }
         Group group = found.get();
-        try (var _ = Held.lock(group.lock)) {
+        try (var _ = HeldLock.lock(group.lock)) {
             group.call = Deadline.after(CALL_LIMIT);
             T result = call.run();
             then.accept(group, result);

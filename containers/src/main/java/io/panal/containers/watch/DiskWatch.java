@@ -8,7 +8,7 @@ import io.panal.containers.watch.DiskProbe.Result;
 import io.panal.containers.watch.DiskProbe.Step;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.kernel.system.DiskSpace;
 import io.panal.kernel.system.MountProbes;
 import io.panal.kernel.time.Deadline;
@@ -41,9 +41,9 @@ public final class DiskWatch {
     private final Path data;
     private final Path run;
     private final DiskProbe ofData;
-    private final Map<Path, Mount> mounts = new TreeMap<>();
+    private final Map<Path, WatchedMount> mounts = new TreeMap<>();
 
-    private record Mount(DiskProbe probe, Step last, Deadline forgotten) {}
+    private record WatchedMount(DiskProbe probe, Step last, Deadline forgotten) {}
 
     /// @param run the exec root, whose files are not tried
     public DiskWatch(Containers containers, Path data, Path run) {
@@ -57,11 +57,11 @@ public final class DiskWatch {
     public Optional<Condition> stall() {
         return ofData.overdue()
                 .map(open -> (open.step() == Step.ENTER
-                                ? Condition.critical(Kind.DISK, frozen(data), Cure.THAW_DISK.text(data))
+                                ? Condition.critical(Kind.DISK, frozen(data), Remedy.THAW_DISK.text(data))
                                 : Condition.critical(
                                         Kind.DISK,
                                         "the disk of %s does not respond, so every write waits".formatted(data),
-                                        Cure.CHECK_DISK.text()))
+                                        Remedy.CHECK_DISK.text()))
                         .withSubject(Condition.STALL)
                         .withSince(open.since()));
     }
@@ -81,7 +81,7 @@ public final class DiskWatch {
                                 Kind.DISK,
                                 "the disk of %s takes no writes: %s"
                                         .formatted(data, result.get().error().orElseThrow()),
-                                Cure.REPAIR_DISK.text())
+                                Remedy.REPAIR_DISK.text())
                         .withSubject(result.get().hasFailed() ? Condition.UNWRITABLE : ""));
     }
 
@@ -137,7 +137,7 @@ public final class DiskWatch {
         foreign.forEach(path -> used.putIfAbsent(path, Step.ASK));
         used.forEach((path, last) -> mounts.compute(
                 path,
-                (_, known) -> new Mount(
+                (_, known) -> new WatchedMount(
                         known == null ? new DiskProbe(path) : known.probe(), last, Deadline.after(RETENTION))));
         mounts.values()
                 .removeIf(mount ->
@@ -147,11 +147,11 @@ public final class DiskWatch {
 
     private static Condition overdue(Path path, Step step) {
         return step == Step.ENTER
-                ? Condition.warning(Kind.VOLUMES, frozen(path), Cure.THAW_DISK.text(path))
+                ? Condition.warning(Kind.VOLUMES, frozen(path), Remedy.THAW_DISK.text(path))
                 : Condition.warning(
                         Kind.VOLUMES,
                         "the file system of %s does not respond, so its containers wait".formatted(path),
-                        Cure.RESTORE_SHARE.text());
+                        Remedy.RESTORE_SHARE.text());
     }
 
     private static String frozen(Path path) {
@@ -163,34 +163,34 @@ public final class DiskWatch {
         String disk = "the disk of %s, to which a container may write, ".formatted(path);
         if (result.error().isPresent()) {
             return Optional.of(
-                    Condition.warning(Kind.VOLUMES, disk + "fails: " + result.error().orElseThrow(), Cure.RESTORE_SHARE.text()));
+                    Condition.warning(Kind.VOLUMES, disk + "fails: " + result.error().orElseThrow(), Remedy.RESTORE_SHARE.text()));
         }
         if (space.isReadOnly()) {
             return Optional.of(
                     result.wasWritable()
-                            ? Condition.warning(Kind.VOLUMES, disk + "has become read-only", Cure.REPAIR_DISK.text())
-                            : Condition.note(Kind.VOLUMES, disk + "is read-only", Cure.REPAIR_DISK.text()));
+                            ? Condition.warning(Kind.VOLUMES, disk + "has become read-only", Remedy.REPAIR_DISK.text())
+                            : Condition.note(Kind.VOLUMES, disk + "is read-only", Remedy.REPAIR_DISK.text()));
         }
         if (space.freeBytes() < space.bytes() / PARTS) {
             return Optional.of(Condition.warning(
                     Kind.VOLUMES,
                     disk + "is %d %% full".formatted(100 - 100 * space.freeBytes() / space.bytes()),
-                    Cure.FREE_SPACE.text(path)));
+                    Remedy.FREE_SPACE.text(path)));
         }
         // CephFS has no fixed number of inodes, and shows -1 as free.
         return space.freeInodes() >= 0 && space.freeInodes() < Math.min(FREE_INODES_MIN, space.inodes() / PARTS)
                 ? Optional.of(
-                        Condition.warning(Kind.VOLUMES, disk + "has run out of inodes", Cure.FREE_INODES.text(path)))
+                        Condition.warning(Kind.VOLUMES, disk + "has run out of inodes", Remedy.FREE_INODES.text(path)))
                 : Optional.empty();
     }
 
     /// The cure deletes nothing that cannot be made again; `docker system prune` would remove stopped containers.
     private static List<Condition> disk(Path data, DiskSpace space) {
-        String cure = Cure.FREE_SPACE.text(data);
+        String cure = Remedy.FREE_SPACE.text(data);
         List<Condition> found = new ArrayList<>();
         if (space.isReadOnly()) {
             found.add(Condition.critical(
-                            Kind.DISK, "the disk of %s is read-only".formatted(data), Cure.REPAIR_DISK.text())
+                            Kind.DISK, "the disk of %s is read-only".formatted(data), Remedy.REPAIR_DISK.text())
                     .withSubject(Condition.UNWRITABLE));
         } else if (space.freeBytes() < FREE_BYTES_MIN) {
             found.add(Condition.critical(
@@ -204,7 +204,7 @@ public final class DiskWatch {
         if (space.freeInodes() < space.inodes() / PARTS) {
             String cause = "the disk of %s has %d of %d inodes left: without them no file can be created"
                     .formatted(data, space.freeInodes(), space.inodes());
-            String few = Cure.FREE_INODES.text(data);
+            String few = Remedy.FREE_INODES.text(data);
             found.add((space.freeInodes() < FREE_INODES_MIN
                             ? Condition.critical(Kind.DISK, cause, few)
                             : Condition.warning(Kind.DISK, cause, few))

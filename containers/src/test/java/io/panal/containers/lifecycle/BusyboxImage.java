@@ -98,7 +98,7 @@ public final class BusyboxImage {
             tar.waitFor();
             return bytes;
         } finally {
-            Temporary.delete(root);
+            TemporaryDirectories.delete(root);
         }
     }
 }

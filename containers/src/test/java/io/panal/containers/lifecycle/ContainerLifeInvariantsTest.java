@@ -1,6 +1,6 @@
 package io.panal.containers.lifecycle;
 
-import static io.panal.containers.lifecycle.SimulatedLife.TERM;
+import static io.panal.containers.lifecycle.SimulatedContainerHost.TERM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.containers.lifecycle.LifeEffect.Done;
@@ -29,13 +29,13 @@ class ContainerLifeInvariantsTest {
         return new LifePolicy(new RestartPolicy(parts[0], Integer.parseInt(parts[1])), false);
     }
 
-    private static SimulatedLife running(LifePolicy policy) {
-        var host = new SimulatedLife(policy);
+    private static SimulatedContainerHost running(LifePolicy policy) {
+        var host = new SimulatedContainerHost(policy);
         host.ask(new LifeRequest.Start());
         return host;
     }
 
-    private static void crash(SimulatedLife host, int code) {
+    private static void crash(SimulatedContainerHost host, int code) {
         host.exit(code);
         host.deliverReports();
     }
@@ -53,9 +53,9 @@ class ContainerLifeInvariantsTest {
         assertThat(starts).as("the containers have lived").isGreaterThan(2 * SEEDS);
     }
 
-    private static SimulatedLife live(RandomGenerator random) {
+    private static SimulatedContainerHost live(RandomGenerator random) {
         boolean isAutoRemoved = random.nextInt(6) == 0;
-        var host = new SimulatedLife(isAutoRemoved ? REMOVED : anyPolicy(random));
+        var host = new SimulatedContainerHost(isAutoRemoved ? REMOVED : anyPolicy(random));
         int faults = random.nextInt(3) * 10;
         int deaths = random.nextInt(2) * 2;
         host.fails = () -> random.nextInt(100) < faults;
@@ -71,7 +71,7 @@ class ContainerLifeInvariantsTest {
         return host;
     }
 
-    private static void step(SimulatedLife host, RandomGenerator random) {
+    private static void step(SimulatedContainerHost host, RandomGenerator random) {
         switch (random.nextInt(20)) {
             case 0, 1, 2, 3 -> host.exit(random.nextInt(2));
             case 4 -> host.exitIfKilled();
@@ -85,7 +85,7 @@ class ContainerLifeInvariantsTest {
     }
 
     /// A report comes out of order, and perhaps again later; or it is lost.
-    private static void misdeliver(SimulatedLife host, RandomGenerator random) {
+    private static void misdeliver(SimulatedContainerHost host, RandomGenerator random) {
         if (!host.reports.isEmpty()) {
             int which = random.nextInt(host.reports.size());
             switch (random.nextInt(3)) {
@@ -96,7 +96,7 @@ class ContainerLifeInvariantsTest {
         }
     }
 
-    private static void rarely(SimulatedLife host, RandomGenerator random) {
+    private static void rarely(SimulatedContainerHost host, RandomGenerator random) {
         switch (random.nextInt(7)) {
             case 0 -> host.isDaemonAlive = false;
             case 1 -> host.powerCut();
@@ -267,7 +267,7 @@ class ContainerLifeInvariantsTest {
         assertThat(host.wakeAt()).isEmpty();
     }
 
-    private static List<Integer> signals(SimulatedLife host) {
+    private static List<Integer> signals(SimulatedContainerHost host) {
         return host.told.stream()
                 .filter(ContainerEvent.Signalled.class::isInstance)
                 .map(event -> ((ContainerEvent.Signalled) event).signal())

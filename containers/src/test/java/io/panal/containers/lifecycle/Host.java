@@ -69,7 +69,7 @@ final class Host implements AutoCloseable {
         ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
         until("nothing runs", () -> ProcessHandle.of(pid).isEmpty() && !shim.isAlive());
         unmountAll();
-        Temporary.delete(directory.resolve("run"));
+        TemporaryDirectories.delete(directory.resolve("run"));
         process = ContainerdProcess.start(directory.resolve("data"), directory.resolve("run"));
         open();
     }
@@ -153,7 +153,7 @@ final class Host implements AutoCloseable {
         }
         killDaemon();
         process.close();
-        Temporary.delete(directory);
-        EmptyControlGroups.remove("panal-test-" + directory.getFileName());
+        TemporaryDirectories.delete(directory);
+        EmptyCgroups.remove("panal-test-" + directory.getFileName());
     }
 }

@@ -202,10 +202,10 @@ class PlansTest {
                 .connected(new NetworkPlan.Joined("/run/netns/x"))
                 .limited(new ContainerLimits(1, 2, 3, 4, List.of(new ContainerLimits.Ulimit("nofile", 1, -1)))));
 
-        var json = ContainerRecords.JSON.writeValueAsBytes(new ContainerRecords.Kept(plan, "sha256:1"));
+        var json = ContainerRecords.JSON.writeValueAsBytes(new ContainerRecords.StoredPlan(plan, "sha256:1"));
 
-        assertThat(ContainerRecords.JSON.readValue(json, ContainerRecords.Kept.class))
-                .isEqualTo(new ContainerRecords.Kept(plan, "sha256:1"));
+        assertThat(ContainerRecords.JSON.readValue(json, ContainerRecords.StoredPlan.class))
+                .isEqualTo(new ContainerRecords.StoredPlan(plan, "sha256:1"));
     }
 
     @Test

@@ -83,7 +83,7 @@ class RecordsTest {
         var lacking = host.containers.create(Host.plan("true"));
         ObjectNode record = (ObjectNode) JsonMapper.shared()
                 .readTree(ContainerRecords.JSON.writeValueAsBytes(
-                        new ContainerRecords.Kept(lacking.plan(), lacking.image())));
+                        new ContainerRecords.StoredPlan(lacking.plan(), lacking.image())));
         record.withObjectProperty("plan").remove("origin");
         overwrite(lacking.id(), ContainerRecords.EXTENSION, record.toString());
         bad.add(lacking.id());

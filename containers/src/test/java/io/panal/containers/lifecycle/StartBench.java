@@ -67,11 +67,11 @@ final class StartBench {
         process.waitFor();
     }
 
-    private interface Numbered {
+    private interface IndexedOperation {
         void run(int number) throws IOException, InterruptedException;
     }
 
-    private static void time(String what, int count, int width, Numbered work)
+    private static void time(String what, int count, int width, IndexedOperation work)
             throws InterruptedException, ExecutionException {
         var free = new Semaphore(width);
         var results = new ArrayList<Future<Long>>();

@@ -70,7 +70,7 @@ class LogFileTest {
 
     @Test
     void aLineHasTheAttributesThatItsUserChose() throws IOException {
-        var subject = new LogDriverOptions.Subject(
+        var subject = new LogDriverOptions.ContainerMetadata(
                 "4f1c".repeat(16), "web", "app:1", "sha256:ab", Map.of("team", "a&b", "x", "y"), List.of("A=1", "B=2"));
         var wish = new LogDriverOptions(
                 "json-file", Map.of("labels", "team", "env-regex", "^B", "tag", "{{.Name}}/{{.ID}}"));
@@ -89,7 +89,7 @@ class LogFileTest {
 
     @Test
     void longAttributesOfManyLinesAreWrittenInPieces() throws IOException {
-        var subject = new LogDriverOptions.Subject(
+        var subject = new LogDriverOptions.ContainerMetadata(
                 "4f1c".repeat(16), "web", "app:1", "sha256:ab", Map.of("team", "a".repeat(20_000)), List.of());
         var log = log(new LogDriverOptions("json-file", Map.of("labels", "team")).plan(subject));
         var threads = (com.sun.management.ThreadMXBean) java.lang.management.ManagementFactory.getThreadMXBean();
@@ -113,7 +113,7 @@ class LogFileTest {
     void anOptionOfAnotherDriverIsRefused(String driver, @Nullable String option, String reason) {
         var wish = new LogDriverOptions(driver, option == null ? Map.of() : Map.of(option, "x"));
 
-        assertThatThrownBy(() -> wish.plan(new LogDriverOptions.Subject("", "", "", "", Map.of(), List.of())))
+        assertThatThrownBy(() -> wish.plan(new LogDriverOptions.ContainerMetadata("", "", "", "", Map.of(), List.of())))
                 .hasMessageContaining(reason);
     }
 
@@ -175,7 +175,7 @@ class LogFileTest {
     private static LogPlan rotated(String size, int files, String compress) throws IOException {
         return new LogDriverOptions(
                         "json-file", Map.of("max-size", size, "max-file", String.valueOf(files), "compress", compress))
-                .plan(new LogDriverOptions.Subject("", "", "", "", Map.of(), List.of()));
+                .plan(new LogDriverOptions.ContainerMetadata("", "", "", "", Map.of(), List.of()));
     }
 
     private List<String> files() throws IOException {
@@ -304,7 +304,7 @@ class LogFileTest {
     })
     void aLogIsRotatedUnlessItsUserSaysOtherwise(String driver, String option, String value, long bytes, int files)
             throws IOException {
-        var subject = new LogDriverOptions.Subject("4f1c".repeat(16), "web", "app:1", "", Map.of(), List.of());
+        var subject = new LogDriverOptions.ContainerMetadata("4f1c".repeat(16), "web", "app:1", "", Map.of(), List.of());
 
         assertThat(new LogDriverOptions(driver, Map.of(option, value)).plan(subject))
                 .isEqualTo(new LogPlan(true, bytes, files));

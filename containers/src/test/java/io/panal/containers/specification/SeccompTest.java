@@ -115,7 +115,7 @@ class SeccompTest {
                 "'includes':{'arches':['s390x']} | false",
             })
     void aUsersRuleHoldsWhereItSays(String filter, boolean holds) throws Exception {
-        var userProfile = new UserSeccompProfile(new UserSeccompProfile.Setting(Set.of("CAP_CHOWN"), "6.1.0-9-amd64"));
+        var userProfile = new UserSeccompProfile(new UserSeccompProfile.RuleContext(Set.of("CAP_CHOWN"), "6.1.0-9-amd64"));
         var profile =
                 "{'defaultAction':'SCMP_ACT_ERRNO','syscalls':[{'names':['chown'],'action':'SCMP_ACT_ALLOW',%s}]}";
 

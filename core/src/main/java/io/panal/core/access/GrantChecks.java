@@ -20,12 +20,12 @@ public record GrantChecks(Deployer deployer) {
     /// `panal stack deploy` writes this into a variable for two braces that are no placeholder.
     private static final String ESCAPED_BRACES = "{{\"{{\"}}";
 
-    private record Use(Grant grant, String description) {}
+    private record FeatureUse(Grant grant, String description) {}
 
     /// Returns why the user may not call a route; empty if no grant is missing.
     public Optional<String> refusal(Operation operation) {
         String command = "`%s`".formatted(operation.action().replace('.', ' '));
-        return refusalOfUses(operation.access().grants().stream().map(grant -> new Use(grant, command)));
+        return refusalOfUses(operation.access().grants().stream().map(grant -> new FeatureUse(grant, command)));
     }
 
     Optional<String> refusal(ServiceSpec spec) {
@@ -43,7 +43,7 @@ public record GrantChecks(Deployer deployer) {
         return refusalOfUses(fileUses(name, templating));
     }
 
-    private Stream<Use> containerUses(ContainerSpec container) {
+    private Stream<FeatureUse> containerUses(ContainerSpec container) {
         View view = deployer.view();
         List<Map<String, String>> volumeLabels = container.mounts().stream()
                 .map(ContainerSpec.Mount::volumeLabels)
@@ -68,31 +68,31 @@ public record GrantChecks(Deployer deployer) {
                 .flatMap(uses -> uses);
     }
 
-    private static Stream<Use> labelUses(Map<String, String> labels) {
+    private static Stream<FeatureUse> labelUses(Map<String, String> labels) {
         return labels.keySet().stream()
                 .filter(Settings::isReserved)
                 .flatMap(key -> Settings.definition(key).stream())
-                .flatMap(label -> label.access().grants().stream().map(grant -> new Use(grant, "the label " + label)));
+                .flatMap(label -> label.access().grants().stream().map(grant -> new FeatureUse(grant, "the label " + label)));
     }
 
-    private static Stream<Use> templateUses(String field, Stream<String> texts) {
-        return texts.filter(text -> text.contains("{{")).map(_ -> new Use(Grant.TEMPLATES, "a template in " + field));
+    private static Stream<FeatureUse> templateUses(String field, Stream<String> texts) {
+        return texts.filter(text -> text.contains("{{")).map(_ -> new FeatureUse(Grant.TEMPLATES, "a template in " + field));
     }
 
-    private static Stream<Use> fileUses(String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
+    private static Stream<FeatureUse> fileUses(String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
         return FileTemplate.isTemplate(templating)
-                ? Stream.of(new Use(Grant.TEMPLATES, "the template " + name))
+                ? Stream.of(new FeatureUse(Grant.TEMPLATES, "the template " + name))
                 : Stream.empty();
     }
 
-    private Optional<String> refusalOfUses(Stream<Use> uses) {
+    private Optional<String> refusalOfUses(Stream<FeatureUse> uses) {
         List<Grant> granted = deployer.user().rights().features();
         if (deployer.user().rights().admin() || granted.size() == Grant.values().length) {
             return Optional.empty();
         }
-        List<Use> refused = uses.filter(use -> !granted.contains(use.grant())).toList();
+        List<FeatureUse> refused = uses.filter(use -> !granted.contains(use.grant())).toList();
         String missing = refused.stream()
-                .map(Use::grant)
+                .map(FeatureUse::grant)
                 .distinct()
                 .sorted()
                 .map(Grant::word)

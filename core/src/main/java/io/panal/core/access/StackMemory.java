@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /// Divides a part of the managers' heap among the stacks that have deployers, and refuses changes beyond it.
 ///
-/// The check compares the state's [Footprints] before and after a command, so it needs no knowledge of commands.
+/// The check compares the state's `Footprints` before and after a command, so it needs no knowledge of commands.
 ///
 /// @param stateBytes the size of the whole state from which deployers may add nothing
 /// @param shareBytes what one stack may take, including its history

@@ -13,7 +13,7 @@ import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import io.panal.core.volume.DerivedNames;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.VolumeReach;
+import io.panal.core.volume.AffectedVolumes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 /// Authorizes a deployer for all that an action on a volume reaches. Each method returns why it is refused.
 public record VolumeRights(Deployer deployer) {
     /// Authorizes a request. The refusal names nothing that the user may not see.
-    public Optional<String> refusal(Volume volume, VolumeReach reach) {
+    public Optional<String> refusal(Volume volume, AffectedVolumes reach) {
         View view = deployer.view();
         // A task may still mount a volume that its service's new spec lacks.
         Map<Id<Revision>, Task> outdated = new TreeMap<>();
@@ -67,9 +67,9 @@ public record VolumeRights(Deployer deployer) {
                         .isPresent()) {
             return Optional.empty();
         }
-        VolumeReach reach = VolumeReach.ofMounts(mounted, view);
+        AffectedVolumes reach = AffectedVolumes.ofMounts(mounted, view);
         // The caller has authorized the services that mount the same volumes.
-        Set<Id<Service>> direct = new VolumeReach(mounted)
+        Set<Id<Service>> direct = new AffectedVolumes(mounted)
                 .services(view).stream().map(Service::id).collect(Collectors.toCollection(TreeSet::new));
         List<Service> indirect = reach.services(view).stream()
                 .filter(service -> !direct.contains(service.id()))
@@ -99,7 +99,7 @@ public record VolumeRights(Deployer deployer) {
                         .orElse(TaskSpec.Resources.NONE));
     }
 
-    private Optional<String> findForeign(VolumeReach reach, List<Service> services) {
+    private Optional<String> findForeign(AffectedVolumes reach, List<Service> services) {
         if (!reach.volumes(deployer.view()).stream().allMatch(deployer::owns)) {
             return Optional.of("a volume outside this user's stacks");
         }

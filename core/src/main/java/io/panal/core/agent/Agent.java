@@ -30,7 +30,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
 
     private final TreeMap<Id<Task>, LocalTask> tasks = new TreeMap<>();
     private final SteadyTime time = new SteadyTime();
-    private final News news = new News();
+    private final PendingReports news = new PendingReports();
     private final LocalPulls pulls = new LocalPulls();
     private final List<AgentEffect> effects = new ArrayList<>();
     /// Tasks that are ready to start when others have stopped.
@@ -63,7 +63,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 arrive(
                         id,
                         LocalTask.Phase.PREPARING,
-                        local(id).prepared(container, ports, new LocalTask.Facts(digest, hasLocalData)),
+                        local(id).prepared(container, ports, new LocalTask.PrepareResult(digest, hasLocalData)),
                         now);
             case AgentEvent.Started(Id<Task> id, long pid) ->
                 arrive(
@@ -320,7 +320,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 if (order.desired().compareTo(TaskState.RUNNING) < 0) {
                     yield task.told(now, TaskState.READY, "prepared", "", 0);
                 }
-                if (VolumeTurns.mustWait(order, tasks.values())) {
+                if (VolumeWriterExclusion.mustWait(order, tasks.values())) {
                     awaitingVolumes.add(id);
                     yield task.told(now, TaskState.READY, "prepared", "", 0);
                 }
@@ -379,7 +379,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             local(id).status().ifPresent(status -> reports.add(new Report(id, status.withPull(pulls.resultOf(id)))));
         }
         if (!reports.isEmpty()) {
-            effects.add(new AgentEffect.Tell(session, reports));
+            effects.add(new AgentEffect.SendReports(session, reports));
         }
     }
 }

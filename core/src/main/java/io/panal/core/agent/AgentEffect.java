@@ -47,8 +47,8 @@ public sealed interface AgentEffect {
     record Remove(Id<Task> task, String containerId) implements AgentEffect {}
 
     /// Send reports to the leader.
-    record Tell(String session, List<Report> reports) implements AgentEffect {
-        public Tell {
+    record SendReports(String session, List<Report> reports) implements AgentEffect {
+        public SendReports {
             reports = List.copyOf(reports);
         }
     }

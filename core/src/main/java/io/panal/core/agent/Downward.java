@@ -5,7 +5,7 @@ import io.panal.core.fence.LeaseGrant;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.core.sharing.LeaderWord;
+import io.panal.core.sharing.LeaderImageMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ public sealed interface Downward {
     record Hosted(Id<Guest> guest, int status, String why) implements Downward {}
 
     /// A message about images that nodes fetch from each other.
-    record OfImages(LeaderWord word) implements Downward {}
+    record OfImages(LeaderImageMessage word) implements Downward {}
 
     /// The response to [Upward.OfLeases].
     record OfLeases(LeaseGrant grant) implements Downward {}

@@ -22,7 +22,7 @@ record LocalTask(
         String containerId,
         long pid,
         List<PortConfig> ports,
-        Facts facts,
+        PrepareResult facts,
         Optional<TaskStatus> status,
         String checkOutput) {
 
@@ -48,12 +48,12 @@ record LocalTask(
         }
     }
 
-    record Facts(String imageDigest, boolean hasLocalData) {
-        static final Facts NONE = new Facts("", false);
+    record PrepareResult(String imageDigest, boolean hasLocalData) {
+        static final PrepareResult NONE = new PrepareResult("", false);
     }
 
     static final LocalTask UNKNOWN =
-            new LocalTask(Optional.empty(), Phase.NOTHING, "", 0, List.of(), Facts.NONE, Optional.empty(), "");
+            new LocalTask(Optional.empty(), Phase.NOTHING, "", 0, List.of(), PrepareResult.NONE, Optional.empty(), "");
 
     static LocalTask found(AgentEvent.FoundTask found) {
         Phase phase = switch (found.condition()) {
@@ -69,7 +69,7 @@ record LocalTask(
                 found.containerId(),
                 found.pid(),
                 found.ports(),
-                Facts.NONE,
+                PrepareResult.NONE,
                 Optional.empty(),
                 "");
     }
@@ -86,7 +86,7 @@ record LocalTask(
         return new LocalTask(order, next, containerId, pid, ports, facts, status, checkOutput);
     }
 
-    LocalTask prepared(String container, List<PortConfig> published, Facts found) {
+    LocalTask prepared(String container, List<PortConfig> published, PrepareResult found) {
         return new LocalTask(order, Phase.PREPARED, container, 0, published, found, status, checkOutput);
     }
 

@@ -65,7 +65,7 @@ public record NetworkOrders(
     /// @param settings see [HttpsSettings#ofProxies]
     public record Https(
             String thumbprint,
-            List<Served> certificates,
+            List<ServedCertificate> certificates,
             List<Route> closed,
             List<String> tokens,
             HttpsSettings settings) {
@@ -78,13 +78,13 @@ public record NetworkOrders(
             settings = settings == null ? HttpsSettings.NONE : settings;
         }
 
-        Https withCertificates(List<Served> others) {
+        Https withCertificates(List<ServedCertificate> others) {
             return new Https(thumbprint, others, closed, tokens, settings);
         }
     }
 
     /// @param pem the chain, then the key
-    public record Served(String host, String pem) {
+    public record ServedCertificate(String host, String pem) {
         @Override
         public String toString() {
             return host;
@@ -105,11 +105,11 @@ public record NetworkOrders(
             int mtu,
             boolean ingress,
             boolean internal,
-            Optional<Network.Sealing> sealing,
+            Optional<Network.KeyRing> sealing,
             String nodeCidr,
             List<Peer> peers,
-            List<Balanced> services,
-            List<Named> named) {
+            List<BalancedService> services,
+            List<NamedAddress> named) {
         public Overlay {
             subnets = List.copyOf(subnets);
             peers = SharedList.copyOf(peers);
@@ -117,7 +117,7 @@ public record NetworkOrders(
             named = List.copyOf(named);
         }
 
-        Overlay with(List<Peer> others, List<Balanced> balanced) {
+        Overlay with(List<Peer> others, List<BalancedService> balanced) {
             return new Overlay(
                     id, name, vxlanId, subnets, mtu, ingress, internal, sealing, nodeCidr, others, balanced, named);
         }
@@ -138,16 +138,16 @@ public record NetworkOrders(
 
     /// @param names the first one is the name of the address
     /// @param lacksIpv6 see [Backend]
-    public record Named(
+    public record NamedAddress(
             String ip,
             List<String> names,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean lacksIpv6,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<NameScope> scope) {
-        public Named {
+        public NamedAddress {
             names = List.copyOf(names);
         }
 
-        public Named(String ip, List<String> names) {
+        public NamedAddress(String ip, List<String> names) {
             this(ip, names, false, Optional.empty());
         }
     }
@@ -161,7 +161,7 @@ public record NetworkOrders(
     /// @param authPorts see [io.panal.core.route.Routes#authPorts]
     /// @param awaitsTask whether it has routes and no ready task, and requests should wait for the next one
     /// @param slotNames the host names of its slots, with or without a task
-    public record Balanced(
+    public record BalancedService(
             Id<Service> id,
             String name,
             List<String> aliases,
@@ -171,10 +171,10 @@ public record NetworkOrders(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Route> routes,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> authPorts,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean awaitsTask,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Counted> counted,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<RequestCounting> counted,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<NameScope> scope,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> slotNames) {
-        public Balanced {
+        public BalancedService {
             slotNames = List.copyOf(slotNames);
             aliases = List.copyOf(aliases);
             backends = SharedList.copyOf(backends);
@@ -184,7 +184,7 @@ public record NetworkOrders(
         }
 
         /// A service without routes.
-        public Balanced(
+        public BalancedService(
                 Id<Service> id,
                 String name,
                 List<String> aliases,
@@ -206,13 +206,13 @@ public record NetworkOrders(
                     List.of());
         }
 
-        Balanced withBackends(List<Backend> others) {
-            return new Balanced(
+        BalancedService withBackends(List<Backend> others) {
+            return new BalancedService(
                     id, name, aliases, vip, others, ports, routes, authPorts, awaitsTask, counted, scope, slotNames);
         }
 
         public boolean maySleep() {
-            return counted.filter(Counted::maySleep).isPresent();
+            return counted.filter(RequestCounting::maySleep).isPresent();
         }
 
         /// The TCP ports of its tasks to which the nodes' proxies connect.
@@ -227,7 +227,7 @@ public record NetworkOrders(
     /// Marks a service whose requests the proxies count, because it scales by them.
     ///
     /// @param maySleep whether requests wait whenever it has no ready task
-    public record Counted(boolean maySleep) {}
+    public record RequestCounting(boolean maySleep) {}
 
     /// @param name the task's name: web.1.ID
     /// @param others its other names: the container's short id, and its host name

@@ -1,10 +1,10 @@
 package io.panal.core.agent;
 
 import io.panal.core.agent.NetworkOrders.Backend;
-import io.panal.core.agent.NetworkOrders.Balanced;
+import io.panal.core.agent.NetworkOrders.BalancedService;
 import io.panal.core.agent.NetworkOrders.Overlay;
 import io.panal.core.agent.NetworkOrders.Peer;
-import io.panal.core.agent.NetworkOrders.Served;
+import io.panal.core.agent.NetworkOrders.ServedCertificate;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Service;
@@ -40,7 +40,7 @@ public record OrderChanges(
         List<Members> overlays,
         Difference<String, String> nodes,
         Optional<Difference<Overlay, Id<Network>>> settings,
-        Optional<Difference<Served, String>> certificates) {
+        Optional<Difference<ServedCertificate, String>> certificates) {
     public OrderChanges {
         nodes = nodes == null ? new Difference<String, String>(List.of(), List.of()) : nodes;
         overlays = List.copyOf(overlays);
@@ -52,14 +52,14 @@ public record OrderChanges(
     public record Members(
             Id<Network> network,
             Difference<Peer, String> peers,
-            Difference<Balanced, Id<Service>> services,
+            Difference<BalancedService, Id<Service>> services,
             Map<String, Difference<Backend, String>> backends) {
         private static Members between(Overlay before, Overlay after) {
             Map<String, Difference<Backend, String>> backends = new TreeMap<>();
-            var services = Difference.between(before.services(), after.services(), Balanced::id);
-            List<Balanced> put = new ArrayList<>();
-            for (Balanced service : services.put()) {
-                Optional<Balanced> previous = find(service, before);
+            var services = Difference.between(before.services(), after.services(), BalancedService::id);
+            List<BalancedService> put = new ArrayList<>();
+            for (BalancedService service : services.put()) {
+                Optional<BalancedService> previous = find(service, before);
                 previous.ifPresent(old -> backends.put(
                         service.id().value(), Difference.between(old.backends(), service.backends(), Backend::task)));
                 put.add(previous.isPresent() ? service.withBackends(List.of()) : service);
@@ -71,23 +71,23 @@ public record OrderChanges(
                     backends);
         }
 
-        private static Optional<Balanced> find(Balanced service, Overlay in) {
-            if (in.services() instanceof SharedList<?, Balanced> shared) {
+        private static Optional<BalancedService> find(BalancedService service, Overlay in) {
+            if (in.services() instanceof SharedList<?, BalancedService> shared) {
                 return shared.find(service.id().value());
             }
-            int at = Collections.binarySearch(in.services(), service, Comparator.comparing(Balanced::id));
+            int at = Collections.binarySearch(in.services(), service, Comparator.comparing(BalancedService::id));
             return at < 0 ? Optional.empty() : Optional.of(in.services().get(at));
         }
 
-        private List<Balanced> servicesAfter(Overlay before) {
-            List<Balanced> put = services.put().stream()
+        private List<BalancedService> servicesAfter(Overlay before) {
+            List<BalancedService> put = services.put().stream()
                     .map(service -> Optional.ofNullable(
                                     backends.get(service.id().value()))
                             .map(change -> service.withBackends(change.on(
                                     find(service, before).orElseThrow().backends(), Backend::task)))
                             .orElse(service))
                     .toList();
-            return new Difference<>(put, services.gone()).on(before.services(), Balanced::id);
+            return new Difference<>(put, services.gone()).on(before.services(), BalancedService::id);
         }
 
         private boolean isEmpty() {
@@ -114,7 +114,7 @@ public record OrderChanges(
         }
         return new OrderChanges(
                 previous.generation(),
-                with(next, List.of(), List.of(), new Lists(List.of(), List.of(), List.of(), List.of()))
+                with(next, List.of(), List.of(), new NetworkLists(List.of(), List.of(), List.of(), List.of()))
                         .withChecklist(
                                 next.checklist().equals(previous.checklist()) ? Optional.empty() : next.checklist()),
                 Difference.between(previous.tasks(), next.tasks(), Assignment::task),
@@ -126,7 +126,7 @@ public record OrderChanges(
                 Optional.of(Difference.between(
                                 previous.network().https().certificates(),
                                 next.network().https().certificates(),
-                                Served::host))
+                                ServedCertificate::host))
                         .filter(difference -> !difference.isEmpty()));
     }
 
@@ -151,7 +151,7 @@ public record OrderChanges(
                             : overlay.with(
                                     members.peers().on(before.peers(), Peer::ip), members.servicesAfter(before)));
         }
-        Lists lists = new Lists(
+        NetworkLists lists = new NetworkLists(
                 next,
                 known.on(previous.network().known(), Network::id),
                 nodes.isEmpty()
@@ -159,7 +159,7 @@ public record OrderChanges(
                         : nodes.on(previous.network().nodes(), Function.identity()),
                 certificates
                         .map(difference ->
-                                difference.on(previous.network().https().certificates(), Served::host))
+                                difference.on(previous.network().https().certificates(), ServedCertificate::host))
                         .orElse(previous.network().https().certificates()));
         return with(
                 rest.withChecklist(rest.checklist().or(previous::checklist)),
@@ -179,10 +179,10 @@ public record OrderChanges(
     }
 
     /// The lists of [NetworkOrders] that are sent as differences.
-    private record Lists(List<Overlay> overlays, List<Network> known, List<String> nodes, List<Served> certificates) {}
+    private record NetworkLists(List<Overlay> overlays, List<Network> known, List<String> nodes, List<ServedCertificate> certificates) {}
 
     private static Assignments with(
-            Assignments orders, List<Assignment> tasks, List<VolumeOrder> volumes, Lists lists) {
+            Assignments orders, List<Assignment> tasks, List<VolumeOrder> volumes, NetworkLists lists) {
         NetworkOrders network = orders.network();
         return new Assignments(
                 orders.generation(),

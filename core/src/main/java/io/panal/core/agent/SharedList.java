@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// One node's part of [Pages] that all nodes of a network share. Immutable, but not thread-safe.
+/// One node's part of [PagedList] that all nodes of a network share. Immutable, but not thread-safe.
 ///
 /// Making it reads no element, and comparing it with its former version reads only the changed ones. The leader
 /// needs all elements only for the first orders of a session.
 ///
 /// @param <S> the shared elements
 public final class SharedList<S, T> extends AbstractList<T> {
-    private final Pages<S> pages;
+    private final PagedList<S> pages;
     private final Function<S, Optional<T>> part;
     private Optional<List<T>> all = Optional.empty();
 
     /// @param part gives the node's element, which has the same key, or none. Only lists whose functions are equal
     ///     compare quickly
-    public SharedList(Pages<S> pages, Function<S, Optional<T>> part) {
+    public SharedList(PagedList<S> pages, Function<S, Optional<T>> part) {
         this.pages = pages;
         this.part = part;
     }
@@ -52,9 +52,9 @@ public final class SharedList<S, T> extends AbstractList<T> {
     }
 
     @SuppressWarnings("unchecked") // equal functions take the same elements
-    private Optional<Pages<S>> pagesOf(Object other) {
+    private Optional<PagedList<S>> pagesOf(Object other) {
         return other instanceof SharedList<?, ?> list && list.part.equals(part)
-                ? Optional.of((Pages<S>) list.pages)
+                ? Optional.of((PagedList<S>) list.pages)
                 : Optional.empty();
     }
 
@@ -63,7 +63,7 @@ public final class SharedList<S, T> extends AbstractList<T> {
         return pagesOf(previous).map(known -> {
             List<T> put = new ArrayList<>();
             List<K> gone = new ArrayList<>();
-            for (Pages.Change<S> change : pages.since(known)) {
+            for (PagedList.Change<S> change : pages.since(known)) {
                 Optional<T> before = change.before().flatMap(part);
                 Optional<T> after = change.after().flatMap(part);
                 if (after.isEmpty()) {
@@ -78,11 +78,11 @@ public final class SharedList<S, T> extends AbstractList<T> {
 
     @Override
     public boolean equals(Object other) {
-        Optional<Pages<S>> known = pagesOf(other);
+        Optional<PagedList<S>> known = pagesOf(other);
         if (known.isEmpty()) {
             return all().equals(other);
         }
-        for (Pages.Change<S> change : pages.since(known.get())) {
+        for (PagedList.Change<S> change : pages.since(known.get())) {
             if (!change.before().flatMap(part).equals(change.after().flatMap(part))) {
                 return false;
             }

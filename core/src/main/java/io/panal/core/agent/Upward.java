@@ -6,7 +6,7 @@ import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
-import io.panal.core.sharing.NodeWord;
+import io.panal.core.sharing.NodeImageMessage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -96,7 +96,7 @@ public sealed interface Upward {
     }
 
     /// A message about images that nodes fetch from each other.
-    record OfImages(NodeWord word) implements Upward {
+    record OfImages(NodeImageMessage word) implements Upward {
         public OfImages {
             Objects.requireNonNull(word, "a message about images needs content");
         }

@@ -49,8 +49,8 @@ public record VolumeReports(
 
     /// @param epoch the epoch of the order that it answers
     /// @param diskFault how writes to the volume's file system go wrong; empty if they work
-    public record Report(Id<Volume> volume, long epoch, News news, Optional<Volume.DiskFault> diskFault) {
-        public Report(Id<Volume> volume, long epoch, News news) {
+    public record Report(Id<Volume> volume, long epoch, OrderStatus news, Optional<Volume.DiskFault> diskFault) {
+        public Report(Id<Volume> volume, long epoch, OrderStatus news) {
             this(volume, epoch, news, Optional.empty());
         }
 
@@ -62,40 +62,40 @@ public record VolumeReports(
 
     /// What has become of an order.
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
-    public sealed interface News {}
+    public sealed interface OrderStatus {}
 
     /// The owner has the data, or a previous owner that must hold its copy has that.
     ///
     /// @param ownEpoch the epoch of its copy
     /// @param sizeBytes negative before it was measured
     /// @param notice what must still happen before the data is whole; empty if nothing
-    public record Kept(long ownEpoch, long sizeBytes, String notice) implements News {
+    public record Kept(long ownEpoch, long sizeBytes, String notice) implements OrderStatus {
         public Kept {
             notice = cut(notice);
         }
     }
 
     /// The owner cannot follow its order yet.
-    public record Waiting(String why) implements News {
+    public record Waiting(String why) implements OrderStatus {
         public Waiting {
             why = cut(why);
         }
     }
 
     /// The node has a copy for which it has no order. The report has the epoch of that copy.
-    public record Unordered() implements News {}
+    public record Unordered() implements OrderStatus {}
 
     /// The owner does not have the data.
-    public record Missing() implements News {}
+    public record Missing() implements OrderStatus {}
 
     /// The volume was removed on purpose, or is not one to pin.
-    public record Gone() implements News {}
+    public record Gone() implements OrderStatus {}
 
     /// A former owner no longer has a copy under the volume's name.
-    public record Released() implements News {}
+    public record Released() implements OrderStatus {}
 
     /// The target's progress in one phase of a transfer.
-    public record Copied(String transfer, Volume.Phase phase, Volume.Progress progress) implements News {
+    public record Copied(String transfer, Volume.Phase phase, Volume.Progress progress) implements OrderStatus {
         public Copied {
             Objects.requireNonNull(progress, "a report of a copy needs its progress");
         }
@@ -110,7 +110,7 @@ public record VolumeReports(
     /// @param isEmpty whether the round found no file in any of its volumes
     public record RoundDone(
             String standby, long round, Duration capturedAfter, Duration pause, String notice, boolean isEmpty)
-            implements News {
+            implements OrderStatus {
         public RoundDone {
             Objects.requireNonNull(capturedAfter, "a report of a round needs its moment");
             Objects.requireNonNull(pause, "a report of a round needs its pause");
@@ -125,19 +125,19 @@ public record VolumeReports(
     /// A round has failed, and the standby is as it was. The leader orders the next one.
     ///
     /// @param isFull whether the standby's node lacks room
-    public record RoundFailed(String standby, long round, String reason, boolean isFull) implements News {
+    public record RoundFailed(String standby, long round, String reason, boolean isFull) implements OrderStatus {
         public RoundFailed {
             reason = reason.isBlank() ? "the node gave no reason" : cut(reason);
         }
     }
 
     /// The node has no whole copy of this standby: not yet, or no longer.
-    public record NoStandby(String standby) implements News {}
+    public record NoStandby(String standby) implements OrderStatus {}
 
     /// A backup is made, or has passed its check.
     ///
     /// @param sizeBytes the size of its files; empty for a check
-    public record Saved(String run, String snapshot, String warning, Optional<Long> sizeBytes) implements News {
+    public record Saved(String run, String snapshot, String warning, Optional<Long> sizeBytes) implements OrderStatus {
         public Saved {
             snapshot = cut(snapshot);
             warning = cut(warning);
@@ -145,7 +145,7 @@ public record VolumeReports(
     }
 
     /// @param work the id of a transfer or a backup
-    public record Failed(String work, String why) implements News {
+    public record Failed(String work, String why) implements OrderStatus {
         public Failed {
             why = why.isBlank() ? "the node gave no reason" : cut(why);
         }

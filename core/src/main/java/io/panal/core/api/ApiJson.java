@@ -52,7 +52,7 @@ public final class ApiJson {
     /// @param defaults whether to replace missing values by their defaults
     static ObjectNode service(View view, Service service, boolean defaults) {
         ObjectNode node = base(service);
-        node.set("Spec", defaults ? SpecTrees.withDefaults(service.spec()) : Codec.JSON.tree(service.spec()));
+        node.set("Spec", defaults ? ServiceSpecJson.withDefaults(service.spec()) : Codec.JSON.tree(service.spec()));
         service.previousSpec().ifPresent(spec -> node.set("PreviousSpec", Codec.JSON.tree(spec)));
         ObjectNode endpoint = (ObjectNode) Codec.JSON.tree(service.endpoint());
         boolean isGivenNothing = service.endpoint().ports().isEmpty()
@@ -66,7 +66,7 @@ public final class ApiJson {
         service.updateStatus().ifPresent(status -> node.set("UpdateStatus", without("IsHeld", status)));
         for (BudgetWaits.Wait wait : BudgetWaits.of(service, view)) {
             node.withArrayProperty("Waits").add(wait.sentence());
-            if (wait.work() == BudgetWaits.Work.UPDATE && node.path("UpdateStatus") instanceof ObjectNode status) {
+            if (wait.work() == BudgetWaits.DisruptionKind.UPDATE && node.path("UpdateStatus") instanceof ObjectNode status) {
                 status.put("Message", service.updateStatus().orElseThrow().message() + "; " + wait.sentence());
             }
         }
@@ -160,7 +160,7 @@ public final class ApiJson {
         ObjectNode node = JSON.objectNode();
         view.services().find(service).stream()
                 .flatMap(found -> BudgetWaits.of(found, view).stream())
-                .filter(wait -> wait.work() == BudgetWaits.Work.DRAIN)
+                .filter(wait -> wait.work() == BudgetWaits.DisruptionKind.DRAIN)
                 .forEach(wait -> node.put(
                         wait.task().id().value(), "waits for " + wait.awaited().phrase()));
         return node;
@@ -272,7 +272,7 @@ public final class ApiJson {
 
     private static final String VXLAN_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
-    static ObjectNode node(Node stored, Standing.Manager standing) {
+    static ObjectNode node(Node stored, SwarmStanding.Manager standing) {
         ObjectNode node = base(stored);
         node.set("Spec", Codec.JSON.tree(stored.spec()));
         node.set(

@@ -41,7 +41,7 @@ public final class ApiRefusal extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
-    ApiResult.Answered response() {
-        return ApiResult.Answered.refused(status, message());
+    ApiResult.HttpResult response() {
+        return ApiResult.HttpResult.refused(status, message());
     }
 }

@@ -16,7 +16,7 @@ final class Bodies {
     }
 
     /// Like [#object], for requests whose answers have warnings.
-    static Shape.Fitted fitted(ApiRequest request, Class<? extends Record> type) {
+    static JsonShape.ValidatedBody fitted(ApiRequest request, Class<? extends Record> type) {
         if (request.body().isBlank()) {
             throw new ApiRefusal(400, "got EOF while reading request body");
         }
@@ -45,10 +45,10 @@ final class Bodies {
     }
 
     /// @param prefix begins the message about a syntax error
-    static Shape.Fitted fitted(String text, Class<? extends Record> type, String prefix) {
+    static JsonShape.ValidatedBody fitted(String text, Class<? extends Record> type, String prefix) {
         SyntaxErrors.of(text).ifPresent(wrong -> {
             throw new ApiRefusal(400, prefix + wrong);
         });
-        return Shape.fit(FieldNames.parse(text), type);
+        return JsonShape.fit(FieldNames.parse(text), type);
     }
 }

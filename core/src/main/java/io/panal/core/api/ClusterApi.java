@@ -2,7 +2,7 @@ package io.panal.core.api;
 
 import io.panal.core.access.Operation;
 import io.panal.core.access.Visibility;
-import io.panal.core.api.ApiResult.Answered;
+import io.panal.core.api.ApiResult.HttpResult;
 import io.panal.core.codec.Codec;
 import io.panal.core.health.AddressStatus;
 import io.panal.core.manager.control.Command;
@@ -38,42 +38,42 @@ public final class ClusterApi {
 
     /// @param view the state, at least as new as everything that the client has seen
     /// @param standing this node's role in the swarm
-    public ApiResult handle(ApiRequest request, View view, Standing standing) {
+    public ApiResult handle(ApiRequest request, View view, SwarmStanding standing) {
         return handle(request, view, standing, Optional.empty());
     }
 
     /// @param visibility the visibility of a user who is no administrator
-    public ApiResult handle(ApiRequest request, View view, Standing standing, Optional<Visibility> visibility) {
+    public ApiResult handle(ApiRequest request, View view, SwarmStanding standing, Optional<Visibility> visibility) {
         String asked = request.method() + " " + request.path();
         Optional<Operation> operation = SERVED.stream()
                 .filter(served -> served.match(asked).isPresent())
                 .findFirst();
-        if (operation.isEmpty() || !(standing instanceof Standing.Manager manager)) {
+        if (operation.isEmpty() || !(standing instanceof SwarmStanding.Manager manager)) {
             return operation
                             .filter(matched -> matched.place() == Operation.Place.CLUSTER)
                             .isPresent()
-                    ? Answered.refused(503, standing.refusal().orElseThrow())
-                    : new ApiResult.NotMine();
+                    ? HttpResult.refused(503, standing.refusal().orElseThrow())
+                    : new ApiResult.ForHost();
         }
         try {
             return answered(
                     operation.get(),
                     operation.get().match(asked).orElseThrow(),
-                    new Ask(request, view, manager, freshName, keys, visibility));
+                    new RequestContext(request, view, manager, freshName, keys, visibility));
         } catch (ApiRefusal refusal) {
             return refusal.response();
         } catch (Codec.Malformed malformed) {
-            return Answered.refused(400, String.valueOf(malformed.getMessage()));
+            return HttpResult.refused(400, String.valueOf(malformed.getMessage()));
         }
     }
 
-    private ApiResult answered(Operation operation, String name, Ask ask) {
+    private ApiResult answered(Operation operation, String name, RequestContext ask) {
         View view = ask.view();
         Query query = ask.query();
         return switch (operation) {
-            case SWARM_INSPECT -> Answered.json(200, ApiJson.clusterWithTokens(SwarmCalls.cluster(ask)));
+            case SWARM_INSPECT -> HttpResult.json(200, ApiJson.clusterWithTokens(SwarmCalls.cluster(ask)));
             case SWARM_UNLOCK_KEY ->
-                Answered.json(
+                HttpResult.json(
                         200,
                         ApiJson.pair(
                                 "UnlockKey", SwarmCalls.cluster(ask).unlockKey().orElse("")));
@@ -88,7 +88,7 @@ public final class ClusterApi {
             case REBALANCE_LIST -> RebalanceCalls.list(ask);
             case USER_LIST -> UserCalls.list(ask);
             case USER_CREATE -> UserCalls.create(ask, name);
-            case USER_INSPECT -> Answered.json(200, UserCalls.shown(UserCalls.require(ask, name)));
+            case USER_INSPECT -> HttpResult.json(200, UserCalls.shown(UserCalls.require(ask, name)));
             case USER_UPDATE -> UserCalls.update(ask, name);
             case USER_REMOVE -> UserCalls.remove(ask, name);
             case SERVICE_LIST -> ServiceCalls.list(ask);
@@ -97,14 +97,14 @@ public final class ClusterApi {
             case SERVICE_INSPECT -> ServiceCalls.inspect(ask, name);
             case SERVICE_UPDATE -> ServiceCalls.update(ask, name);
             case SERVICE_REMOVE -> ServiceCalls.remove(ask, name);
-            case SERVICE_NODES -> OwnCalls.nodes(ask, name);
+            case SERVICE_NODES -> ServiceNodeCalls.nodes(ask, name);
             case STACK_RELEASES -> StackCalls.releases(ask, name);
             case STACK_ROLLBACK -> StackCalls.rollBack(ask, name);
             case TASK_LIST -> TaskCalls.list(ask);
-            case TASK_INSPECT -> Answered.json(200, ApiJson.task(view, Lookup.task(view, name)));
+            case TASK_INSPECT -> HttpResult.json(200, ApiJson.task(view, Lookup.task(view, name)));
             case SECRET_LIST -> SecretCalls.secrets(ask);
             case SECRET_CREATE -> SecretCalls.createSecret(ask);
-            case SECRET_INSPECT -> Answered.json(200, ApiJson.secret(Lookup.secret(view, name)));
+            case SECRET_INSPECT -> HttpResult.json(200, ApiJson.secret(Lookup.secret(view, name)));
             case SECRET_UPDATE -> SecretCalls.updateSecret(ask, name);
             case SECRET_REMOVE ->
                 withoutResponse(new Command.RemoveSecret(
@@ -112,7 +112,7 @@ public final class ClusterApi {
                         query.first("deployment").isPresent()));
             case CONFIG_LIST -> SecretCalls.configs(ask);
             case CONFIG_CREATE -> SecretCalls.createConfig(ask);
-            case CONFIG_INSPECT -> Answered.json(200, ApiJson.config(Lookup.config(view, name)));
+            case CONFIG_INSPECT -> HttpResult.json(200, ApiJson.config(Lookup.config(view, name)));
             case CONFIG_UPDATE -> SecretCalls.updateConfig(ask, name);
             case CONFIG_REMOVE ->
                 withoutResponse(new Command.RemoveConfig(
@@ -120,7 +120,7 @@ public final class ClusterApi {
                         query.first("deployment").isPresent()));
             case NETWORK_LIST -> ClusterNetworkCalls.list(ask);
             case NETWORK_CREATE -> ClusterNetworkCalls.create(ask);
-            case NETWORK_INSPECT -> Answered.json(200, ApiJson.network(Lookup.network(view, name)));
+            case NETWORK_INSPECT -> HttpResult.json(200, ApiJson.network(Lookup.network(view, name)));
             case NETWORK_REMOVE ->
                 withoutResponse(
                         new Command.RemoveNetwork(Lookup.network(view, name).id()));
@@ -150,9 +150,9 @@ public final class ClusterApi {
                 PinnedVolumeCalls.submit(name, new VolumeRequest.Forget(Bodies.version(ask.request(), "volume")));
             case DECISION_LIST -> DecisionCalls.list(ask);
             case ADDRESS_LIST ->
-                new ApiResult.Listed(AddressStatus.all(view).stream().map(Codec.JSON::tree));
+                new ApiResult.StreamedList(AddressStatus.all(view).stream().map(Codec.JSON::tree));
             case ROUTE_LIST ->
-                new ApiResult.Listed(RouteStatus.all(view).stream().map(Codec.JSON::tree));
+                new ApiResult.StreamedList(RouteStatus.all(view).stream().map(Codec.JSON::tree));
             case ROUTE_AUTHORITY -> RouteCalls.authority(view);
             case ROUTE_RENEW -> RouteCalls.renew(name.toLowerCase(Locale.ROOT), view);
             case Operation other -> throw new IllegalStateException("the cluster does not respond " + other);
@@ -160,6 +160,6 @@ public final class ClusterApi {
     }
 
     private static ApiResult withoutResponse(Command command) {
-        return new ApiResult.Submit(command, _ -> Answered.empty(204));
+        return new ApiResult.Submit(command, _ -> HttpResult.empty(204));
     }
 }

@@ -1,6 +1,6 @@
 package io.panal.core.api;
 
-import io.panal.core.api.ApiResult.Answered;
+import io.panal.core.api.ApiResult.HttpResult;
 import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.host.CreateNetwork;
 import io.panal.core.manager.allocator.Attachments;
@@ -28,9 +28,9 @@ public final class ClusterNetworkCalls {
 
     private ClusterNetworkCalls() {}
 
-    static ApiResult list(Ask ask) {
+    static ApiResult list(RequestContext ask) {
         Filters filters = filters(ask.query());
-        return new ApiResult.Listed(ask.view().networks().all().stream()
+        return new ApiResult.StreamedList(ask.view().networks().all().stream()
                 .filter(network -> isShown(network, ask.view(), filters))
                 .map(ApiJson::network)
                 .filter(network -> fits(network, filters)));
@@ -117,8 +117,8 @@ public final class ClusterNetworkCalls {
         return keys.warnings(options);
     }
 
-    static ApiResult create(Ask ask) {
-        Shape.Fitted body = Bodies.fitted(ask.request(), CreateNetwork.class);
+    static ApiResult create(RequestContext ask) {
+        JsonShape.ValidatedBody body = Bodies.fitted(ask.request(), CreateNetwork.class);
         ObjectNode tree = body.tree();
         if (!isForSwarm(tree) && ask.visibility().isEmpty()) {
             return ask.notMine();
@@ -137,7 +137,7 @@ public final class ClusterNetworkCalls {
             ObjectNode node = JsonNodeFactory.instance.objectNode();
             node.put("Id", done.id());
             node.put("Warning", String.join(" ", warnings));
-            return Answered.json(201, node);
+            return HttpResult.json(201, node);
         });
     }
 }

@@ -28,7 +28,7 @@ final class DecisionCalls {
 
     private DecisionCalls() {}
 
-    static ApiResult list(Ask ask) {
+    static ApiResult list(RequestContext ask) {
         Instant since = parseTime(ask.query(), "since").orElse(Instant.MIN);
         Instant until = parseTime(ask.query(), "until").orElse(Instant.MAX);
         if (since.isAfter(until)) {
@@ -44,11 +44,11 @@ final class DecisionCalls {
                 newestFirst.add(toJson(entry));
             }
         }
-        return new ApiResult.Listed(newestFirst.reversed().stream().map(Codec.JSON::tree));
+        return new ApiResult.StreamedList(newestFirst.reversed().stream().map(Codec.JSON::tree));
     }
 
     /// Selects the entries of the requested stack, or of all. A hidden stack is refused like an unknown one.
-    private static List<DecisionEntry> selectVisible(Ask ask) {
+    private static List<DecisionEntry> selectVisible(RequestContext ask) {
         String stack = ask.query().text("stack");
         List<DecisionEntry> entries = ask.view().decisions().entries().stream()
                 .filter(entry ->

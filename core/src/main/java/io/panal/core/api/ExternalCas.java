@@ -64,7 +64,7 @@ public final class ExternalCas {
     /// Asks only servers that change, so that users can change other settings while the CA is down.
     static Cluster.ClusterSpec settled(
             Cluster cluster, Cluster.ClusterSpec spec, Optional<Cluster.Rotation> rotation, KeyMaker keys) {
-        Cluster.Authority next = rotation.map(cluster.authority()::rotating).orElse(cluster.authority());
+        Cluster.RootCa next = rotation.map(cluster.authority()::rotating).orElse(cluster.authority());
         List<ExternalCa> previous = cluster.spec().caConfig().externalCas();
         List<ExternalCa> externals = matched(spec.caConfig().externalCas(), previous, next);
         List<String> urls = ExternalCa.urls(externals, next.signingRoot());
@@ -88,7 +88,7 @@ public final class ExternalCas {
 
     /// Clients send back the servers that they have read, so those of a cancelled rotation are no error.
     private static List<ExternalCa> matched(
-            List<ExternalCa> asked, List<ExternalCa> previous, Cluster.Authority authority) {
+            List<ExternalCa> asked, List<ExternalCa> previous, Cluster.RootCa authority) {
         var matched = new ArrayList<ExternalCa>();
         for (ExternalCa external : asked) {
             Optional<String> root = Stream.of(authority.signingRoot(), authority.caCertificate())

@@ -65,7 +65,7 @@ public final class FieldNames {
     ///
     /// @throws ApiRefusal 400 if it does not match the record
     public static ObjectNode spelled(JsonNode tree, Class<? extends Record> type) {
-        return Shape.fit(tree, type).tree();
+        return JsonShape.fit(tree, type).tree();
     }
 
     /// Returns an object whose own fields are found by their names in any case; empty if the tree is no object.

@@ -21,7 +21,7 @@ public final class HostRequests {
     private static final String COMPOSE_PROJECT = "com.docker.compose.project";
 
     /// @param warnings warnings for the client, about ignored fields
-    public record Read<T>(T body, List<String> warnings) {}
+    public record ParsedBody<T>(T body, List<String> warnings) {}
 
     private HostRequests() {}
 
@@ -29,20 +29,20 @@ public final class HostRequests {
     ///
     /// @param text an empty text counts as `{}`
     /// @throws ApiRefusal 400 if it is not JSON, a value has the wrong type, or a field is not supported
-    public static <T extends Record> Read<T> read(String text, Class<T> type) {
-        Shape.Fitted read = fit(text, type);
-        return new Read<>(Codec.JSON.bind(read.tree(), type), read.warnings());
+    public static <T extends Record> ParsedBody<T> read(String text, Class<T> type) {
+        JsonShape.ValidatedBody read = fit(text, type);
+        return new ParsedBody<>(Codec.JSON.bind(read.tree(), type), read.warnings());
     }
 
     /// Reads the body of `POST /containers/create`.
     ///
     /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal see [#read]
-    public static Read<CreateContainer> creation(String text, int minor) {
+    public static ParsedBody<CreateContainer> creation(String text, int minor) {
         if (text.isBlank()) {
             throw new ApiRefusal(400, "invalid JSON: got EOF while reading request body");
         }
-        Shape.Fitted read = fit(text, CreateContainer.class);
+        JsonShape.ValidatedBody read = fit(text, CreateContainer.class);
         ObjectNode fitted = read.tree();
         for (String part : List.of(HOST, NETWORKING)) {
             if (!fitted.path(part).isObject()) {
@@ -61,7 +61,7 @@ public final class HostRequests {
             checkLabels(body.config().labels());
             body.hostConfig().files().mounts().forEach(mount -> checkLabels(mount.volumeLabels()));
         }
-        return new Read<>(body, warnings);
+        return new ParsedBody<>(body, warnings);
     }
 
     /// Panal reads no label of one host's objects. Compose may send some, which are meant for the same file's stack.
@@ -78,22 +78,22 @@ public final class HostRequests {
     ///
     /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal see [#read]
-    public static Read<UpdateContainer> update(String text, int minor) {
-        Shape.Fitted read = fit(text, UpdateContainer.class);
+    public static ParsedBody<UpdateContainer> update(String text, int minor) {
+        JsonShape.ValidatedBody read = fit(text, UpdateContainer.class);
         OlderVersions.adaptUpdate(read.tree(), minor);
-        return new Read<>(Codec.JSON.bind(read.tree(), UpdateContainer.class), read.warnings());
+        return new ParsedBody<>(Codec.JSON.bind(read.tree(), UpdateContainer.class), read.warnings());
     }
 
     /// Reads the body of `POST /networks/create` for a network of this host.
     ///
     /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal see [#read]
-    public static Read<CreateNetwork> network(String text, int minor) {
-        Shape.Fitted read = fit(text, CreateNetwork.class);
+    public static ParsedBody<CreateNetwork> network(String text, int minor) {
+        JsonShape.ValidatedBody read = fit(text, CreateNetwork.class);
         OlderVersions.adaptNetwork(read.tree(), minor);
         CreateNetwork body = Codec.JSON.bind(read.tree(), CreateNetwork.class);
         checkLabels(body.labels());
-        return new Read<>(body, read.warnings());
+        return new ParsedBody<>(body, read.warnings());
     }
 
     /// Reads a part of a body that does not come directly from a client, or that was checked before.
@@ -101,7 +101,7 @@ public final class HostRequests {
         return Codec.JSON.bind(tree.isObject() ? tree : JsonNodeFactory.instance.objectNode(), type);
     }
 
-    private static Shape.Fitted fit(String text, Class<? extends Record> type) {
+    private static JsonShape.ValidatedBody fit(String text, Class<? extends Record> type) {
         return Bodies.fitted(text.isBlank() ? "{}" : text, type, "invalid JSON: ");
     }
 }

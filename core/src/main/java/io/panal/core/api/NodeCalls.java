@@ -1,6 +1,6 @@
 package io.panal.core.api;
 
-import io.panal.core.api.ApiResult.Answered;
+import io.panal.core.api.ApiResult.HttpResult;
 import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Node;
@@ -15,23 +15,23 @@ final class NodeCalls {
 
     private NodeCalls() {}
 
-    static ApiResult list(Ask ask) {
+    static ApiResult list(RequestContext ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         refuseOthers(filters, "role", List.of("manager", "worker"));
         refuseOthers(filters, "membership", List.of("accepted", "pending"));
-        return new ApiResult.Listed(ask.view().nodes().all().stream()
+        return new ApiResult.StreamedList(ask.view().nodes().all().stream()
                 .filter(node -> fits(node, filters))
                 .map(node -> ApiJson.node(node, ask.standing())));
     }
 
     /// `HasMembers` tells a client that a drain may have to wait for a disruption budget.
-    static ApiResult inspect(Ask ask, String name) {
+    static ApiResult inspect(RequestContext ask, String name) {
         Node node = Lookup.node(ask.view(), name);
         boolean hasMembers = ask.view().tasksOn(node.id()).stream()
                 .flatMap(task -> ask.view().services().find(task.serviceId()).stream())
                 .anyMatch(service -> service.spec().maxUnavailable().isPresent() && ask.sees(service));
         var shown = ApiJson.node(node, ask.standing());
-        return ApiResult.Answered.json(200, hasMembers ? shown.put("HasMembers", true) : shown);
+        return ApiResult.HttpResult.json(200, hasMembers ? shown.put("HasMembers", true) : shown);
     }
 
     private static void refuseOthers(Filters filters, String key, List<String> words) {
@@ -54,14 +54,14 @@ final class NodeCalls {
                 && filters.exact("membership", "accepted");
     }
 
-    static ApiResult update(Ask ask, String name) {
+    static ApiResult update(RequestContext ask, String name) {
         ObjectNode tree = Bodies.object(ask.request(), Node.NodeSpec.class);
         long version = Bodies.version(ask.request(), "node");
         word(tree, "Role", List.of("worker", "manager"));
         word(tree, "Availability", List.of("active", "pause", "drain"));
         Node node = Lookup.node(ask.view(), name);
         Node.NodeSpec spec = Bodies.bind(tree, Node.NodeSpec.class);
-        return new Submit(new Command.UpdateNode(node.id(), version, spec), _ -> Answered.empty(200));
+        return new Submit(new Command.UpdateNode(node.id(), version, spec), _ -> HttpResult.empty(200));
     }
 
     private static void word(ObjectNode tree, String key, List<String> words) {
@@ -72,8 +72,8 @@ final class NodeCalls {
         tree.put(key, word.toLowerCase(Locale.ROOT));
     }
 
-    static ApiResult remove(Ask ask, String name) {
+    static ApiResult remove(RequestContext ask, String name) {
         Node node = Lookup.node(ask.view(), name);
-        return new Submit(new Command.RemoveNode(node.id(), ask.query().isSet("force")), _ -> Answered.empty(200));
+        return new Submit(new Command.RemoveNode(node.id(), ask.query().isSet("force")), _ -> HttpResult.empty(200));
     }
 }

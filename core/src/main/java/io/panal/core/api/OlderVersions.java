@@ -17,7 +17,7 @@ final class OlderVersions {
 
     private OlderVersions() {}
 
-    /// @param body  of `POST /containers/create`, as [Shape] returns it, with all its parts
+    /// @param body  of `POST /containers/create`, as [JsonShape] returns it, with all its parts
     /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal 400 for values that the client's version does not have
     static void adapt(ObjectNode body, int minor) {

@@ -103,7 +103,7 @@ public final class Parameters {
             throw new ApiRefusal(400, wrong + mistake.get());
         }
         try {
-            return Shape.fit(Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8)), type);
+            return JsonShape.fit(Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8)), type);
         } catch (Codec.Malformed malformed) {
             throw new ApiRefusal(400, wrong + malformed.getMessage());
         } catch (ApiRefusal misfit) {

@@ -4,7 +4,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.manager.orchestrator.BudgetWaits;
-import io.panal.core.manager.volumes.Takeovers;
+import io.panal.core.manager.volumes.Failovers;
 import io.panal.core.manager.volumes.Transfers;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -37,17 +37,17 @@ import tools.jackson.databind.node.ObjectNode;
 final class PinnedVolumeCalls {
     private PinnedVolumeCalls() {}
 
-    static ApiResult list(Ask ask) {
+    static ApiResult list(RequestContext ask) {
         View view = ask.view();
         Map<String, ObjectNode> standbys = new TreeMap<>();
-        return new ApiResult.Listed(view.volumes().all().stream()
+        return new ApiResult.StreamedList(view.volumes().all().stream()
                 .filter(ask::sees)
                 .sorted(Comparator.comparing(Volume::name))
                 .map(volume -> shown(volume, view, standbys)));
     }
 
     static ApiResult inspect(View view, String name) {
-        return ApiResult.Answered.json(200, shown(require(view, name), view, new TreeMap<>()));
+        return ApiResult.HttpResult.json(200, shown(require(view, name), view, new TreeMap<>()));
     }
 
     private static Volume require(View view, String name) {
@@ -58,7 +58,7 @@ final class PinnedVolumeCalls {
 
     static ApiResult submit(String name, VolumeRequest request) {
         return new ApiResult.Submit(
-                new Command.ChangeVolume(name, request), done -> ApiResult.Answered.json(200, Map.of("ID", done.id())));
+                new Command.ChangeVolume(name, request), done -> ApiResult.HttpResult.json(200, Map.of("ID", done.id())));
     }
 
     /// `State` is `ready`, `expected`, `missing`, `removing`, `down`, `node removed` or `no node`. `Problem`
@@ -145,9 +145,9 @@ final class PinnedVolumeCalls {
                 .put("IntervalSeconds", group.interval().toSeconds())
                 .put("IsAutomatic", group.isAutomatic())
                 .put("IsCopying", group.isRunning())
-                .put("IsFenced", Takeovers.unfenced(group, view).isEmpty())
-                .put("Refusal", Takeovers.refusal(group.origin(), view).orElse(""))
-                .put("Obstacle", Takeovers.obstacle(group, view).orElse(""))
+                .put("IsFenced", Failovers.unfenced(group, view).isEmpty())
+                .put("Refusal", Failovers.refusal(group.origin(), view).orElse(""))
+                .put("Obstacle", Failovers.obstacle(group, view).orElse(""))
                 .put(
                         "Error",
                         group.standby()
@@ -166,7 +166,7 @@ final class PinnedVolumeCalls {
             group.lastWriteAt()
                     .ifPresent(at -> node.put("LossSeconds", group.loss(at).toSeconds()));
         }
-        node.put("IsStopPlanned", Takeovers.isOwnerInPlannedStop(group, view));
+        node.put("IsStopPlanned", Failovers.isOwnerInPlannedStop(group, view));
         node.put("HasExtendedLease", group.writers(view).stream().anyMatch(Task::hasExtendedLease));
         group.standby()
                 .flatMap(Standby::outage)

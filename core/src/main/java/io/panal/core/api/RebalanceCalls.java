@@ -1,6 +1,6 @@
 package io.panal.core.api;
 
-import io.panal.core.api.ApiResult.Answered;
+import io.panal.core.api.ApiResult.HttpResult;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.orchestrator.BudgetWaits;
 import io.panal.core.manager.orchestrator.Rebalancer;
@@ -24,23 +24,23 @@ import tools.jackson.databind.node.ObjectNode;
 final class RebalanceCalls {
     private RebalanceCalls() {}
 
-    static List<Id<Service>> named(Ask ask) {
+    static List<Id<Service>> named(RequestContext ask) {
         return Stream.of(ask.query().text("services").split(","))
                 .filter(name -> !name.isEmpty())
                 .map(name -> Lookup.service(ask.view(), name).id())
                 .toList();
     }
 
-    static ApiResult list(Ask ask) {
+    static ApiResult list(RequestContext ask) {
         List<Id<Service>> named = named(ask);
-        return new ApiResult.Listed(ask.view().services().all().stream()
+        return new ApiResult.StreamedList(ask.view().services().all().stream()
                 .filter(service -> named.isEmpty() || named.contains(service.id()))
                 .flatMap(service ->
                         service.rebalance().map(rebalance -> progress(service, rebalance, ask.view())).stream()));
     }
 
-    static ApiResult proposal(Ask ask) {
-        return Answered.json(200, plan(Rebalancer.propose(named(ask), ask.view()), ask.view()));
+    static ApiResult proposal(RequestContext ask) {
+        return HttpResult.json(200, plan(Rebalancer.propose(named(ask), ask.view()), ask.view()));
     }
 
     private static ObjectNode plan(Rebalancer.Proposal proposal, View view) {

@@ -11,33 +11,33 @@ import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Map;
 
-/// `/panal/routes`: GET lists [RouteStatus], `GET /panal/routes/authority` has the root certificate for private
+/// `/panal/routes`: GET lists `RouteStatus`, `GET /panal/routes/authority` has the root certificate for private
 /// names, and `POST /panal/routes/HOST/renew` asks for a new certificate now. Docker has no such requests.
 final class RouteCalls {
     private RouteCalls() {}
 
     static ApiResult authority(View view) {
         return view.issuer()
-                .map(issuer -> ApiResult.Answered.json(200, Map.of("Certificate", issuer.rootCertificate())))
+                .map(issuer -> ApiResult.HttpResult.json(200, Map.of("Certificate", issuer.rootCertificate())))
                 .orElseGet(
-                        () -> ApiResult.Answered.refused(404, "the swarm creates its CA with its first route"));
+                        () -> ApiResult.HttpResult.refused(404, "the swarm creates its CA with its first route"));
     }
 
     static ApiResult renew(String host, View view) {
         return switch (Routes.hosts(view).get(host)) {
-            case null -> ApiResult.Answered.refused(404, "no route has the host name " + Printable.line(host, 253));
-            case CertificateSource.None(String reason) -> ApiResult.Answered.refused(409, reason);
-            case CertificateSource.Own _ ->
-                ApiResult.Answered.refused(
+            case null -> ApiResult.HttpResult.refused(404, "no route has the host name " + Printable.line(host, 253));
+            case CertificateSource.None(String reason) -> ApiResult.HttpResult.refused(409, reason);
+            case CertificateSource.UserSupplied _ ->
+                ApiResult.HttpResult.refused(
                         409,
                         "%s has your own certificate: create a new secret, and name it in the label %s"
                                 .formatted(host, Label.HTTPS_CERTIFICATE));
-            case CertificateSource.Local _, CertificateSource.Acme _ -> {
+            case CertificateSource.PrivateCa _, CertificateSource.Acme _ -> {
                 Certificate present =
                         view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.requested(host));
                 yield new ApiResult.Submit(
                         new Command.StoreCertificates(List.of(present.dueAtOnce()), List.of()),
-                        _ -> ApiResult.Answered.empty(204));
+                        _ -> ApiResult.HttpResult.empty(204));
             }
         };
     }

@@ -1,6 +1,6 @@
 package io.panal.core.api;
 
-import io.panal.core.api.ApiResult.Answered;
+import io.panal.core.api.ApiResult.HttpResult;
 import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Config;
@@ -25,22 +25,22 @@ final class SecretCalls {
 
     private SecretCalls() {}
 
-    static ApiResult secrets(Ask ask) {
+    static ApiResult secrets(RequestContext ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         Stream<Secret> listed = filters.flag("pruned").orElse(false)
                 ? PrunedFile.all(Secret.class, ask.view())
                 : ask.view().secrets().all().stream();
-        return new ApiResult.Listed(listed.filter(secret -> ask.sees(secret)
+        return new ApiResult.StreamedList(listed.filter(secret -> ask.sees(secret)
                         && fits(secret.id(), secret.spec().name(), secret.spec().labels(), filters))
                 .map(ApiJson::secret));
     }
 
-    static ApiResult configs(Ask ask) {
+    static ApiResult configs(RequestContext ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         Stream<Config> listed = filters.flag("pruned").orElse(false)
                 ? PrunedFile.all(Config.class, ask.view())
                 : ask.view().configs().all().stream();
-        return new ApiResult.Listed(listed.filter(config -> ask.sees(config)
+        return new ApiResult.StreamedList(listed.filter(config -> ask.sees(config)
                         && fits(config.id(), config.spec().name(), config.spec().labels(), filters))
                 .map(ApiJson::config));
     }
@@ -52,7 +52,7 @@ final class SecretCalls {
                 && filters.labels("label", labels);
     }
 
-    static ApiResult createSecret(Ask ask) {
+    static ApiResult createSecret(RequestContext ask) {
         Secret.SecretSpec spec =
                 Bodies.bind(Bodies.object(ask.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
         checkName(spec.name());
@@ -70,10 +70,10 @@ final class SecretCalls {
         checkTemplate(spec.templating(), spec.data());
         var id = new Id<Secret>(ask.freshName().get());
         return new Submit(
-                new Command.CreateSecret(id, spec), done -> Answered.json(201, ApiJson.pair("ID", done.id())));
+                new Command.CreateSecret(id, spec), done -> HttpResult.json(201, ApiJson.pair("ID", done.id())));
     }
 
-    static ApiResult createConfig(Ask ask) {
+    static ApiResult createConfig(RequestContext ask) {
         Config.ConfigSpec spec =
                 Bodies.bind(Bodies.object(ask.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
         checkName(spec.name());
@@ -85,25 +85,25 @@ final class SecretCalls {
         checkTemplate(spec.templating(), spec.data());
         var id = new Id<Config>(ask.freshName().get());
         return new Submit(
-                new Command.CreateConfig(id, spec), done -> Answered.json(201, ApiJson.pair("ID", done.id())));
+                new Command.CreateConfig(id, spec), done -> HttpResult.json(201, ApiJson.pair("ID", done.id())));
     }
 
-    static ApiResult updateSecret(Ask ask, String name) {
+    static ApiResult updateSecret(RequestContext ask, String name) {
         Secret.SecretSpec spec =
                 Bodies.bind(Bodies.object(ask.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
         long version = Bodies.version(ask.request(), "secret");
         Secret secret = Lookup.secret(ask.view(), name);
         refuseOtherThanLabels(secret.spec().name(), secret.spec().data(), spec.name(), spec.data());
-        return new Submit(new Command.UpdateSecret(secret.id(), version, spec.labels()), _ -> Answered.empty(200));
+        return new Submit(new Command.UpdateSecret(secret.id(), version, spec.labels()), _ -> HttpResult.empty(200));
     }
 
-    static ApiResult updateConfig(Ask ask, String name) {
+    static ApiResult updateConfig(RequestContext ask, String name) {
         Config.ConfigSpec spec =
                 Bodies.bind(Bodies.object(ask.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
         long version = Bodies.version(ask.request(), "config");
         Config config = Lookup.config(ask.view(), name);
         refuseOtherThanLabels(config.spec().name(), config.spec().data(), spec.name(), spec.data());
-        return new Submit(new Command.UpdateConfig(config.id(), version, spec.labels()), _ -> Answered.empty(200));
+        return new Submit(new Command.UpdateConfig(config.id(), version, spec.labels()), _ -> HttpResult.empty(200));
     }
 
     /// If the content is missing, it counts as unchanged, because the API never shows it.

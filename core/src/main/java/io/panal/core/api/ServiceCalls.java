@@ -1,7 +1,7 @@
 package io.panal.core.api;
 
 import io.panal.core.access.Deployer;
-import io.panal.core.api.ApiResult.Answered;
+import io.panal.core.api.ApiResult.HttpResult;
 import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
@@ -30,11 +30,11 @@ final class ServiceCalls {
 
     private ServiceCalls() {}
 
-    static ApiResult list(Ask ask) {
+    static ApiResult list(RequestContext ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         boolean defaults = ask.query().isSet("insertDefaults");
         boolean status = ask.query().isSet("status");
-        return new ApiResult.Listed(ask.view().services().all().stream()
+        return new ApiResult.StreamedList(ask.view().services().all().stream()
                 .filter(service -> ask.sees(service) && fits(service, filters))
                 .map(service -> {
                     ObjectNode node = ApiJson.service(ask.view(), service, defaults);
@@ -60,15 +60,15 @@ final class ServiceCalls {
                 && filters.exact("runtime", "container");
     }
 
-    static Answered inspect(Ask ask, String name) {
+    static HttpResult inspect(RequestContext ask, String name) {
         Service service = Lookup.service(ask.view(), name);
-        return Answered.json(
+        return HttpResult.json(
                 200, ApiJson.service(ask.view(), service, ask.query().isSet("insertDefaults")));
     }
 
     /// Tells a deployer beforehand what the leader would deny. The spec names only objects that exist.
-    static Answered check(Ask ask) {
-        ServiceSpec spec = SpecTrees.read(
+    static HttpResult check(RequestContext ask) {
+        ServiceSpec spec = ServiceSpecJson.read(
                 resolved(ask, Bodies.fitted(ask.request(), ServiceSpec.class).tree()));
         ServiceRules.check(spec);
         var none = new UnclaimedVolumes();
@@ -80,13 +80,13 @@ final class ServiceCalls {
                         .map(service -> deployer.refusalToChange(service, spec, none))
                         .orElseGet(() -> deployer.refusalToCreate(
                                 new Id<>(ask.freshName().get()), spec, none)))
-                .map(reason -> Answered.refused(403, reason))
-                .orElseGet(() -> Answered.json(200, Map.of()));
+                .map(reason -> HttpResult.refused(403, reason))
+                .orElseGet(() -> HttpResult.json(200, Map.of()));
     }
 
-    static ApiResult create(Ask ask) {
-        Shape.Fitted body = Bodies.fitted(ask.request(), ServiceSpec.class);
-        ServiceSpec spec = SpecTrees.read(resolved(ask, body.tree()));
+    static ApiResult create(RequestContext ask) {
+        JsonShape.ValidatedBody body = Bodies.fitted(ask.request(), ServiceSpec.class);
+        ServiceSpec spec = ServiceSpecJson.read(resolved(ask, body.tree()));
         ServiceRules.check(spec);
         List<String> warnings = warnings(body, spec, List.of());
         var id = new Id<Service>(ask.freshName().get());
@@ -97,7 +97,7 @@ final class ServiceCalls {
 
     /// `panal stack deploy` names its run in `deployment`, and in `companions` and `neighbours` the file's services
     /// that share a volume with this one. For the stock client, the daemon fills in the first.
-    private static Deployment deployment(Ask ask) {
+    private static Deployment deployment(RequestContext ask) {
         return new Deployment(
                 Printable.line(ask.query().text("deployment"), 64),
                 names(ask, "companions"),
@@ -105,31 +105,31 @@ final class ServiceCalls {
                 ask.query().first("companions").isPresent());
     }
 
-    private static List<String> names(Ask ask, String key) {
+    private static List<String> names(RequestContext ask, String key) {
         return Stream.of(ask.query().text(key).split(","))
                 .filter(name -> !name.isEmpty())
                 .toList();
     }
 
-    static Answered created(String id, List<String> warnings) {
+    static HttpResult created(String id, List<String> warnings) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("ID", id);
         if (!warnings.isEmpty()) {
             node.set("Warnings", Codec.JSON.tree(warnings));
         }
-        return Answered.json(201, node);
+        return HttpResult.json(201, node);
     }
 
-    static ApiResult update(Ask ask, String name) {
+    static ApiResult update(RequestContext ask, String name) {
         // dockerode sends its one object both as the query and as the body.
-        Shape.Fitted body = Bodies.fitted(ask.request(), ServiceSpec.class).besideParameter("version");
+        JsonShape.ValidatedBody body = Bodies.fitted(ask.request(), ServiceSpec.class).besideParameter("version");
         long version = Bodies.version(ask.request(), "service");
         String rollback = ask.query().text("rollback").toLowerCase(Locale.ROOT);
         if (!rollback.isEmpty() && !rollback.equals("previous") && !rollback.equals("none")) {
             throw new ApiRefusal(400, "unrecognized rollback option " + rollback);
         }
         Service service = Lookup.service(ask.view(), name);
-        ServiceSpec spec = SpecTrees.read(resolved(ask, body.tree()));
+        ServiceSpec spec = ServiceSpecJson.read(resolved(ask, body.tree()));
         ServiceRules.check(spec);
         List<String> warnings = warnings(body, spec, service.spec().desiredNetworks());
         return new Submit(
@@ -146,25 +146,25 @@ final class ServiceCalls {
                 done -> updated(joined(warnings, done)));
     }
 
-    static Answered updated(List<String> warnings) {
+    static HttpResult updated(List<String> warnings) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.set("Warnings", warnings.isEmpty() ? JsonNodeFactory.instance.nullNode() : Codec.JSON.tree(warnings));
-        return Answered.json(200, node);
+        return HttpResult.json(200, node);
     }
 
-    static ApiResult remove(Ask ask, String name) {
+    static ApiResult remove(RequestContext ask, String name) {
         Service service = Lookup.service(ask.view(), name);
         return new Submit(
                 new Command.RemoveService(
                         service.id(), ask.query().first("deployment").map(_ -> deployment(ask))),
-                _ -> Answered.empty(200));
+                _ -> HttpResult.empty(200));
     }
 
     /// Checks the options of a service's attachments, and returns all warnings about the request.
     ///
     /// @param stored attachments that the service has. Release 0.1.0 took any option, and such a service must
     ///     still take updates
-    private static List<String> warnings(Shape.Fitted body, ServiceSpec spec, List<TaskSpec.NetworkTarget> stored) {
+    private static List<String> warnings(JsonShape.ValidatedBody body, ServiceSpec spec, List<TaskSpec.NetworkTarget> stored) {
         List<String> warnings = new ArrayList<>(body.warnings());
         for (TaskSpec.NetworkTarget target : spec.desiredNetworks()) {
             if (stored.stream().anyMatch(known -> known.driverOpts().equals(target.driverOpts()))) {
@@ -181,7 +181,7 @@ final class ServiceCalls {
     }
 
     /// Replaces the names of networks by their ids.
-    private static ObjectNode resolved(Ask ask, ObjectNode tree) {
+    private static ObjectNode resolved(RequestContext ask, ObjectNode tree) {
         for (JsonNode networks :
                 List.of(tree.path("Networks"), tree.path("TaskTemplate").path("Networks"))) {
             for (JsonNode network : networks) {

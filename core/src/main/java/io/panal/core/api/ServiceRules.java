@@ -162,16 +162,16 @@ public final class ServiceRules {
     }
 
     /// A secret or config, and its path in the container.
-    private record Reference(String kind, String id, String name, Optional<ContainerSpec.FileTarget> file) {}
+    private record FileReference(String kind, String id, String name, Optional<ContainerSpec.FileTarget> file) {}
 
     /// Of two files with the same path, only one would be visible.
     private static void checkFiles(ContainerSpec container) {
-        Stream<Reference> secrets = container.secrets().stream()
-                .map(each -> new Reference("secret", each.secretId(), each.secretName(), each.file()));
-        Stream<Reference> configs = container.configs().stream()
-                .map(each -> new Reference("config", each.configId(), each.configName(), each.file()));
+        Stream<FileReference> secrets = container.secrets().stream()
+                .map(each -> new FileReference("secret", each.secretId(), each.secretName(), each.file()));
+        Stream<FileReference> configs = container.configs().stream()
+                .map(each -> new FileReference("config", each.configId(), each.configName(), each.file()));
         Map<String, String> taken = new TreeMap<>();
-        for (Reference each : Stream.concat(secrets, configs).toList()) {
+        for (FileReference each : Stream.concat(secrets, configs).toList()) {
             if (each.id().isEmpty() || each.name().isEmpty()) {
                 throw ApiRefusal.invalid("malformed %s reference".formatted(each.kind()));
             }

@@ -1,10 +1,10 @@
 package io.panal.core.api;
 
-import io.panal.core.api.ApiResult.Answered;
+import io.panal.core.api.ApiResult.HttpResult;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.StackRecord.Judgement;
+import io.panal.core.model.StackRecord.Outcome;
 import io.panal.core.model.StackRecord.StackRelease;
 import io.panal.core.store.StackHistory;
 import io.panal.core.text.Printable;
@@ -21,12 +21,12 @@ import java.util.stream.Stream;
 final class StackCalls {
     private StackCalls() {}
 
-    record ShownHistory(String stack, List<ShownRelease> releases) {}
+    record HistoryResponse(String stack, List<ReleaseJson> releases) {}
 
-    record ShownRollback(int returnsTo, List<String> warnings) {}
+    record RollbackResponse(int returnsTo, List<String> warnings) {}
 
     /// @param changed the services that differ from the release before it, or are gone
-    record ShownRelease(
+    record ReleaseJson(
             int number,
             Instant createdAt,
             String by,
@@ -36,9 +36,9 @@ final class StackCalls {
             Map<String, String> images,
             List<String> changed) {}
 
-    static ApiResult releases(Ask ask, String stack) {
+    static ApiResult releases(RequestContext ask, String stack) {
         StackHistory history = history(ask, stack);
-        List<ShownRelease> shown = new ArrayList<>();
+        List<ReleaseJson> shown = new ArrayList<>();
         Map<String, ServiceSpec> previous = Map.of();
         for (StackRelease release : history.releases().reversed()) {
             Map<String, ServiceSpec> specs = new TreeMap<>();
@@ -46,16 +46,16 @@ final class StackCalls {
             shown.addFirst(shown(release, specs, previous));
             previous = specs;
         }
-        return Answered.json(200, new ShownHistory(stack, shown));
+        return HttpResult.json(200, new HistoryResponse(stack, shown));
     }
 
-    private static ShownRelease shown(
+    private static ReleaseJson shown(
             StackRelease release, Map<String, ServiceSpec> specs, Map<String, ServiceSpec> previous) {
         Map<String, String> images = new TreeMap<>();
         specs.forEach((name, spec) ->
                 images.put(name, Printable.line(spec.taskTemplate().image(), 400)));
-        Judgement judgement = release.judgement();
-        return new ShownRelease(
+        Outcome judgement = release.judgement();
+        return new ReleaseJson(
                 release.number(),
                 release.origin().at(),
                 release.origin().caller(),
@@ -69,7 +69,7 @@ final class StackCalls {
                         .toList());
     }
 
-    static ApiResult rollBack(Ask ask, String stack) {
+    static ApiResult rollBack(RequestContext ask, String stack) {
         StackHistory history = history(ask, stack);
         String requested = ask.query().text("release");
         Optional<StackRelease> target = requested.isEmpty()
@@ -86,10 +86,10 @@ final class StackCalls {
         return new ApiResult.Submit(
                 new Command.RollBackStack(
                         stack, number, new Deployment(ask.freshName().get(), List.of(), List.of(), true)),
-                done -> Answered.json(200, new ShownRollback(number, done.warnings())));
+                done -> HttpResult.json(200, new RollbackResponse(number, done.warnings())));
     }
 
-    private static StackHistory history(Ask ask, String stack) {
+    private static StackHistory history(RequestContext ask, String stack) {
         var history = new StackHistory(stack, ask.view());
         if (history.releases().isEmpty()
                 || ask.visibility().filter(user -> !user.rights().views(stack)).isPresent()) {

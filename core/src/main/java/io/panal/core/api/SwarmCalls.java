@@ -1,6 +1,6 @@
 package io.panal.core.api;
 
-import io.panal.core.api.ApiResult.Answered;
+import io.panal.core.api.ApiResult.HttpResult;
 import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Cluster;
@@ -15,11 +15,11 @@ final class SwarmCalls {
 
     private SwarmCalls() {}
 
-    static Cluster cluster(Ask ask) {
+    static Cluster cluster(RequestContext ask) {
         return ask.view().cluster().orElseThrow(() -> ApiRefusal.missing("cluster", "default"));
     }
 
-    static ApiResult update(Ask ask) {
+    static ApiResult update(RequestContext ask) {
         ObjectNode tree = Bodies.object(ask.request(), Cluster.ClusterSpec.class);
         long version = Bodies.version(ask.request(), "swarm");
         String name = tree.path("Name").asString("");
@@ -54,11 +54,11 @@ final class SwarmCalls {
                         ask.query().isSet("rotateManagerToken") ? rotated(present.manager(), ask) : ""),
                 rotation,
                 unlockKey(ask, cluster, spec));
-        return new Submit(new Command.UpdateCluster(version, settled, fresh), _ -> Answered.empty(200));
+        return new Submit(new Command.UpdateCluster(version, settled, fresh), _ -> HttpResult.empty(200));
     }
 
     private static Optional<Cluster.Rotation> rotation(
-            Ask ask, Cluster cluster, Cluster.ClusterSpec spec, SigningCa given) {
+            RequestContext ask, Cluster cluster, Cluster.ClusterSpec spec, SigningCa given) {
         given.check(spec);
         boolean isForced =
                 spec.caConfig().forceRotate() != cluster.spec().caConfig().forceRotate();
@@ -72,7 +72,7 @@ final class SwarmCalls {
                 : Optional.empty();
     }
 
-    private static Optional<String> unlockKey(Ask ask, Cluster cluster, Cluster.ClusterSpec spec) {
+    private static Optional<String> unlockKey(RequestContext ask, Cluster cluster, Cluster.ClusterSpec spec) {
         boolean isAsked = ask.query().isSet("rotateManagerUnlockKey")
                 || cluster.unlockKey().isEmpty();
         return spec.encryptionConfig().autoLockManagers() && isAsked
@@ -94,7 +94,7 @@ final class SwarmCalls {
 
     /// The new token keeps the digest of the swarm's CA certificate. Its last part, 25 characters of base 36, is
     /// the secret.
-    private static String rotated(String token, Ask ask) {
+    private static String rotated(String token, RequestContext ask) {
         return token.substring(0, token.lastIndexOf('-') + 1) + ask.freshName().get();
     }
 }

@@ -4,10 +4,10 @@ import java.util.Optional;
 
 /// Finds errors in JSON, and describes them in the words of Go's `encoding/json`, which Docker's users know.
 public final class SyntaxErrors {
-    private static final class Wrong extends RuntimeException {
+    private static final class SyntaxException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        Wrong(String message) {
+        SyntaxException(String message) {
             super(message);
         }
     }
@@ -28,7 +28,7 @@ public final class SyntaxErrors {
             var scanner = new SyntaxErrors(text);
             scanner.value("looking for beginning of value", 0);
             return scanner.isAtEnd() ? Optional.empty() : Optional.of("unexpected content after JSON");
-        } catch (Wrong wrong) {
+        } catch (SyntaxException wrong) {
             return Optional.of(String.valueOf(wrong.getMessage()));
         }
     }
@@ -36,7 +36,7 @@ public final class SyntaxErrors {
     private void value(String context, int depth) {
         char first = next();
         if (depth > 500) {
-            throw new Wrong("exceeded max depth");
+            throw new SyntaxException("exceeded max depth");
         }
         switch (first) {
             case '{' -> object(depth);
@@ -177,13 +177,13 @@ public final class SyntaxErrors {
 
     private char raw() {
         if (at >= text.length()) {
-            throw new Wrong("unexpected EOF");
+            throw new SyntaxException("unexpected EOF");
         }
         return text.charAt(at++);
     }
 
-    private static Wrong wrong(char c, String context) {
-        return new Wrong("invalid character %s %s".formatted(quoted(c), context));
+    private static SyntaxException wrong(char c, String context) {
+        return new SyntaxException("invalid character %s %s".formatted(quoted(c), context));
     }
 
     /// Quotes an unexpected character like Go's `encoding/json`.

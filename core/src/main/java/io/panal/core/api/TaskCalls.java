@@ -1,6 +1,6 @@
 package io.panal.core.api;
 
-import io.panal.core.manager.orchestrator.Outdated;
+import io.panal.core.manager.orchestrator.OutdatedTasks;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Task;
@@ -27,14 +27,14 @@ final class TaskCalls {
 
     private TaskCalls() {}
 
-    static ApiResult list(Ask ask) {
+    static ApiResult list(RequestContext ask) {
         Filters filters = identified(ask, Filters.of(ask.query(), FILTERS));
         for (String state : filters.all("desired-state")) {
             if (!STATES.contains(state)) {
                 throw new ApiRefusal(400, "Invalid desired-state filter: '%s'".formatted(state));
             }
         }
-        return new ApiResult.Listed(ApiJson.tasks(
+        return new ApiResult.StreamedList(ApiJson.tasks(
                 ask.view(),
                 candidates(ask.view(), filters).filter(task -> ask.sees(task) && fits(ask.view(), task, filters))));
     }
@@ -71,7 +71,7 @@ final class TaskCalls {
     }
 
     /// Replaces the names of services and nodes by their ids.
-    private static Filters identified(Ask ask, Filters filters) {
+    private static Filters identified(RequestContext ask, Filters filters) {
         Map<String, List<String>> values = new TreeMap<>(filters.values());
         values.computeIfPresent(
                 "service",
@@ -126,7 +126,7 @@ final class TaskCalls {
         }
         boolean current = view.services()
                 .find(task.serviceId())
-                .filter(service -> !new Outdated(view, service).is(task))
+                .filter(service -> !new OutdatedTasks(view, service).is(task))
                 .isPresent();
         return asked.contains(String.valueOf(current));
     }

@@ -41,28 +41,28 @@ public final class UserCalls {
                 .set("Key", Codec.JSON.tree(user.key()));
     }
 
-    static ApiResult list(Ask ask) {
-        return new ApiResult.Listed(ask.view().users().all().stream()
+    static ApiResult list(RequestContext ask) {
+        return new ApiResult.StreamedList(ask.view().users().all().stream()
                 .filter(user -> !user.isRemoved())
                 .sorted(Comparator.comparing(User::name))
                 .map(UserCalls::shown));
     }
 
-    static User require(Ask ask, String name) {
+    static User require(RequestContext ask, String name) {
         return ask.view().userNamed(name).orElseThrow(() -> ApiRefusal.missing("user", name));
     }
 
-    static ApiResult create(Ask ask, String name) {
+    static ApiResult create(RequestContext ask, String name) {
         check(List.of(name), "[a-z0-9][a-z0-9_.-]{0,63}", "name for a user: use lower-case letters, digits and _.-");
         return put(read(ask, new Id<>(ask.freshName().get()), Meta.UNSTAMPED, name), 0);
     }
 
-    static ApiResult update(Ask ask, String name) {
+    static ApiResult update(RequestContext ask, String name) {
         User user = require(ask, name);
         return put(read(ask, user.id(), user.meta(), name), Bodies.version(ask.request(), "user"));
     }
 
-    static ApiResult remove(Ask ask, String name) {
+    static ApiResult remove(RequestContext ask, String name) {
         User user = require(ask, name);
         return put(user.removed(), user.meta().version().index());
     }
@@ -70,7 +70,7 @@ public final class UserCalls {
     private static ApiResult put(User user, long version) {
         return new ApiResult.Submit(
                 new Command.PutUser(user, version),
-                done -> ApiResult.Answered.json(
+                done -> ApiResult.HttpResult.json(
                         200,
                         JsonNodeFactory.instance
                                 .objectNode()
@@ -78,7 +78,7 @@ public final class UserCalls {
                                 .set("Warnings", Codec.JSON.tree(done.warnings()))));
     }
 
-    private static User read(Ask ask, Id<User> id, Meta meta, String name) {
+    private static User read(RequestContext ask, Id<User> id, Meta meta, String name) {
         Body body = Codec.JSON.readWhole(ask.request().body().getBytes(UTF_8), Body.class);
         User.Rights rights = body.rights().orElseThrow(() -> new ApiRefusal(400, "a user needs Rights"));
         User.Key key = body.key()

@@ -11,11 +11,11 @@ import java.util.Optional;
 /// `GET /panal/nodes/{id}/what-if`. With `drain` it asks about a drain, and `brief` leaves out the notes.
 final class WhatIfCalls {
     /// @param partial whether it covers only the stacks that a user sees
-    record Shown(String id, String hostname, boolean survives, boolean partial, List<Consequence> consequences) {}
+    record ForecastResponse(String id, String hostname, boolean survives, boolean partial, List<Consequence> consequences) {}
 
     private WhatIfCalls() {}
 
-    static ApiResult forecast(Ask ask, String name) {
+    static ApiResult forecast(RequestContext ask, String name) {
         Node node = Lookup.node(ask.view(), name);
         boolean isDrain = ask.query().isSet("drain");
         boolean isBrief = ask.query().isSet("brief");
@@ -24,9 +24,9 @@ final class WhatIfCalls {
                     .filter(consequence -> !isBrief || consequence.severity() != Severity.NOTE)
                     .flatMap(consequence -> visible(consequence, ask).stream())
                     .toList());
-            return ApiResult.Answered.json(
+            return ApiResult.HttpResult.json(
                     200,
-                    new Shown(
+                    new ForecastResponse(
                             node.id().value(),
                             Problem.Subject.of(node).name(),
                             forecast.survives(),
@@ -36,7 +36,7 @@ final class WhatIfCalls {
     }
 
     /// Each user may list the managers and the addresses.
-    private static Optional<Consequence> visible(Consequence consequence, Ask ask) {
+    private static Optional<Consequence> visible(Consequence consequence, RequestContext ask) {
         if (ask.visibility().isEmpty()) {
             return Optional.of(consequence);
         }

@@ -77,7 +77,7 @@ public final class Codec {
     /// An image's label may be as long; decoding a text takes six bytes for each character.
     private static final int TEXT_CHARACTERS_MAX = 1 << 20;
 
-    private static final Spelling SPELLING = new Spelling();
+    private static final ApiNamingStrategy SPELLING = new ApiNamingStrategy();
 
     private final ObjectMapper mapper;
     private final TokenStreamFactory limited;
@@ -94,7 +94,7 @@ public final class Codec {
 
     private static <M extends ObjectMapper, B extends MapperBuilder<M, B>> M configured(B builder) {
         JsonSetter.Value empties = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY, Nulls.AS_EMPTY);
-        return builder.propertyNamingStrategy(new Spelling())
+        return builder.propertyNamingStrategy(new ApiNamingStrategy())
                 .changeDefaultPropertyInclusion(
                         _ -> JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
                 .withConfigOverride(String.class, override -> override.setNullHandling(empties))
@@ -113,13 +113,13 @@ public final class Codec {
                 .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
                 // Otherwise each method such as `isLive()` would be stored as a field too.
                 .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
-                .addModule(new OwnModule()
-                        .addSerializer(Duration.class, new NanosecondsOut())
-                        .addDeserializer(Duration.class, new NanosecondsIn())
-                        .addSerializer(double.class, new ShortestOut())
-                        .addSerializer(Double.class, new ShortestOut())
-                        .addSerializer(Instant.class, new Rfc3339Out())
-                        .addDeserializer(Instant.class, new Rfc3339In()))
+                .addModule(new CodecModule()
+                        .addSerializer(Duration.class, new DurationSerializer())
+                        .addDeserializer(Duration.class, new DurationDeserializer())
+                        .addSerializer(double.class, new GoDoubleSerializer())
+                        .addSerializer(Double.class, new GoDoubleSerializer())
+                        .addSerializer(Instant.class, new Rfc3339Serializer())
+                        .addDeserializer(Instant.class, new Rfc3339Deserializer()))
                 .build();
     }
 
@@ -159,7 +159,7 @@ public final class Codec {
 
     /// Reads what a worker sent.
     ///
-    /// @throws Malformed as [#measure] and [Measured#read] do
+    /// @throws Malformed as [#measure] and [MeasuredMessage#read] do
     public <T> T readLimited(byte[] bytes, Class<T> type) {
         return measure(bytes).read(type);
     }
@@ -169,7 +169,7 @@ public final class Codec {
     ///
     /// @throws Malformed if the bytes are not in this format, would take more than [#MEMORY_BYTES_MAX], or contain
     ///     a text of more than 2^20 characters
-    public Measured measure(byte[] bytes) {
+    public MeasuredMessage measure(byte[] bytes) {
         try (JsonParser parser = limited.createParser(ObjectReadContext.empty(), bytes)) {
             int memory = 0;
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
@@ -179,7 +179,7 @@ public final class Codec {
                             "it would take more than %d MiB of memory".formatted(MEMORY_BYTES_MAX >> 20));
                 }
             }
-            return new Measured(bytes, memory);
+            return new MeasuredMessage(bytes, memory);
         } catch (JacksonException malformed) {
             throw new Malformed(malformed);
         }
@@ -206,11 +206,11 @@ public final class Codec {
     }
 
     /// A worker's message that is within the limits.
-    public final class Measured {
+    public final class MeasuredMessage {
         private final byte[] bytes;
         private final int memoryBytes;
 
-        private Measured(byte[] bytes, int memoryBytes) {
+        private MeasuredMessage(byte[] bytes, int memoryBytes) {
             this.bytes = bytes;
             this.memoryBytes = memoryBytes;
         }
@@ -295,7 +295,7 @@ public final class Codec {
         }
     }
 
-    private static final class OwnModule extends SimpleModule {
+    private static final class CodecModule extends SimpleModule {
         private static final long serialVersionUID = 1;
 
         @Override
@@ -305,8 +305,8 @@ public final class Codec {
         }
     }
 
-    private static final class NanosecondsOut extends StdSerializer<Duration> {
-        NanosecondsOut() {
+    private static final class DurationSerializer extends StdSerializer<Duration> {
+        DurationSerializer() {
             super(Duration.class);
         }
 
@@ -316,8 +316,8 @@ public final class Codec {
         }
     }
 
-    private static final class NanosecondsIn extends StdDeserializer<Duration> {
-        NanosecondsIn() {
+    private static final class DurationDeserializer extends StdDeserializer<Duration> {
+        DurationDeserializer() {
             super(Duration.class);
         }
 
@@ -331,8 +331,8 @@ public final class Codec {
     }
 
     /// Writes numbers as Go does: without a decimal point if they are whole.
-    private static final class ShortestOut extends StdSerializer<Double> {
-        ShortestOut() {
+    private static final class GoDoubleSerializer extends StdSerializer<Double> {
+        GoDoubleSerializer() {
             super(Double.class);
         }
 
@@ -346,8 +346,8 @@ public final class Codec {
         }
     }
 
-    private static final class Rfc3339Out extends StdSerializer<Instant> {
-        Rfc3339Out() {
+    private static final class Rfc3339Serializer extends StdSerializer<Instant> {
+        Rfc3339Serializer() {
             super(Instant.class);
         }
 
@@ -358,8 +358,8 @@ public final class Codec {
     }
 
     /// Clients send Go's zero time, in year 1, for "never".
-    private static final class Rfc3339In extends StdDeserializer<Instant> {
-        Rfc3339In() {
+    private static final class Rfc3339Deserializer extends StdDeserializer<Instant> {
+        Rfc3339Deserializer() {
             super(Instant.class);
         }
 

@@ -38,14 +38,14 @@ public record HeapSize(long bytes, long values) {
 
     /// Measures some trees together, in a time that is proportional to their size.
     public static HeapSize of(Object... trees) {
-        var sum = new Sum();
+        var sum = new SizeAccumulator();
         for (Object tree : trees) {
             sum.add(tree);
         }
         return new HeapSize(sum.bytes, sum.values);
     }
 
-    private static final class Sum {
+    private static final class SizeAccumulator {
         private long bytes;
         private long values;
 

@@ -19,14 +19,14 @@ final class RecordConstructors extends ValueInstantiators.Base {
                         && known.canCreateFromObjectWith()
                         && known.getWithArgsCreator().getAnnotated() instanceof Constructor<?> constructor
                         && constructor.trySetAccessible()
-                ? new Direct(known, constructor)
+                ? new ReflectiveInstantiator(known, constructor)
                 : usual;
     }
 
-    private static final class Direct extends StdValueInstantiator {
+    private static final class ReflectiveInstantiator extends StdValueInstantiator {
         private final Constructor<?> constructor;
 
-        Direct(StdValueInstantiator usual, Constructor<?> constructor) {
+        ReflectiveInstantiator(StdValueInstantiator usual, Constructor<?> constructor) {
             super(usual);
             this.constructor = constructor;
         }

@@ -26,14 +26,14 @@ public final class DecisionHistory {
     public static final DecisionHistory EMPTY = new DecisionHistory(TreePMap.empty(), 0);
 
     /// Has each category's entries by owner (a stack, a node or an address), oldest first.
-    private final TreePMap<Category, TreePMap<String, List<Numbered>>> categories;
+    private final TreePMap<Category, TreePMap<String, List<SequencedEntry>>> categories;
 
     private final long additions;
 
     /// The number orders the entries, because the clocks of two leaders may differ.
-    private record Numbered(long number, DecisionEntry entry) {}
+    private record SequencedEntry(long number, DecisionEntry entry) {}
 
-    private DecisionHistory(TreePMap<Category, TreePMap<String, List<Numbered>>> categories, long additions) {
+    private DecisionHistory(TreePMap<Category, TreePMap<String, List<SequencedEntry>>> categories, long additions) {
         this.categories = categories;
         this.additions = additions;
     }
@@ -42,37 +42,37 @@ public final class DecisionHistory {
     public List<DecisionEntry> entries() {
         return categories.keySet().stream()
                 .flatMap(this::stream)
-                .sorted(Comparator.comparingLong(Numbered::number))
-                .map(Numbered::entry)
+                .sorted(Comparator.comparingLong(SequencedEntry::number))
+                .map(SequencedEntry::entry)
                 .toList();
     }
 
     public long count(Category category, Predicate<DecisionEntry> condition) {
-        return stream(category).map(Numbered::entry).filter(condition).count();
+        return stream(category).map(SequencedEntry::entry).filter(condition).count();
     }
 
     /// Finds the latest entry with this summary.
     public Optional<DecisionEntry> findLatest(DecisionSummary summary) {
         return findLatest(summary.category(), summary.subject(), summary::equals)
-                .map(Numbered::entry);
+                .map(SequencedEntry::entry);
     }
 
     /// Finds the latest entry of a category about a subject.
     public Optional<DecisionEntry> findLatest(Category category, Subject subject) {
-        return findLatest(category, subject, _ -> true).map(Numbered::entry);
+        return findLatest(category, subject, _ -> true).map(SequencedEntry::entry);
     }
 
     /// Returns true if a category has an entry about a subject that is newer than each entry with this summary.
     public boolean hasLater(Category category, Subject subject, DecisionSummary summary) {
         long number = findLatest(summary.category(), summary.subject(), summary::equals)
-                .map(Numbered::number)
+                .map(SequencedEntry::number)
                 .orElse(-1L);
         return findLatest(category, subject, _ -> true)
                 .filter(later -> later.number() > number)
                 .isPresent();
     }
 
-    private Optional<Numbered> findLatest(Category category, Subject subject, Predicate<DecisionSummary> condition) {
+    private Optional<SequencedEntry> findLatest(Category category, Subject subject, Predicate<DecisionSummary> condition) {
         return ownersIn(category).getOrDefault(ownerOf(category, subject), List.of()).reversed().stream()
                 .filter(stored -> stored.entry().summary().subject().equals(subject))
                 .filter(stored -> condition.test(stored.entry().summary()))
@@ -91,34 +91,34 @@ public final class DecisionHistory {
     private DecisionHistory withEntry(DecisionEntry entry) {
         Category category = entry.summary().category();
         String owner = ownerOf(category, entry.summary().subject());
-        List<Numbered> entries = new ArrayList<>(ownersIn(category).getOrDefault(owner, List.of()));
+        List<SequencedEntry> entries = new ArrayList<>(ownersIn(category).getOrDefault(owner, List.of()));
         boolean continuesSeries = entries.removeIf(stored -> stored.entry().isSameSeries(entry));
-        entries.add(new Numbered(additions, entry));
+        entries.add(new SequencedEntry(additions, entry));
         var owners = ownersIn(category).plus(owner, entries);
         return new DecisionHistory(categories.plus(category, continuesSeries ? owners : trim(owners)), additions + 1);
     }
 
     /// Removes one entry from a category that exceeds its limit.
-    private static TreePMap<String, List<Numbered>> trim(TreePMap<String, List<Numbered>> owners) {
+    private static TreePMap<String, List<SequencedEntry>> trim(TreePMap<String, List<SequencedEntry>> owners) {
         if (owners.values().stream().mapToInt(List::size).sum() <= CATEGORY_ENTRIES_MAX) {
             return owners;
         }
-        Comparator<List<Numbered>> byExcess =
+        Comparator<List<SequencedEntry>> byExcess =
                 Comparator.comparingInt(entries -> Math.max(0, entries.size() - OWNER_SHARE));
         var loser = Collections.min(
                 owners.entrySet(),
                 Map.Entry.comparingByValue(byExcess.reversed()
                         .thenComparingLong(entries -> entries.getFirst().number())));
-        List<Numbered> rest =
+        List<SequencedEntry> rest =
                 List.copyOf(loser.getValue().subList(1, loser.getValue().size()));
         return rest.isEmpty() ? owners.minus(loser.getKey()) : owners.plus(loser.getKey(), rest);
     }
 
-    private Stream<Numbered> stream(Category category) {
+    private Stream<SequencedEntry> stream(Category category) {
         return ownersIn(category).values().stream().flatMap(List::stream);
     }
 
-    private TreePMap<String, List<Numbered>> ownersIn(Category category) {
+    private TreePMap<String, List<SequencedEntry>> ownersIn(Category category) {
         return categories.getOrDefault(category, TreePMap.empty());
     }
 

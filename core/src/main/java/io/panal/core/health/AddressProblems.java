@@ -5,7 +5,7 @@ import io.panal.core.model.AddressReport;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
@@ -209,7 +209,7 @@ final class AddressProblems {
 
     private Fault failure(Node node) {
         String cause = "on %s, %s".formatted(node.hostname(), state(node).error());
-        String cure = Cure.REMOVE_PROXY_CAUSE.text();
+        String cure = Remedy.REMOVE_PROXY_CAUSE.text();
         Condition what = holders.contains(node)
                 ? Condition.critical(Kind.NETWORKS, cause, cure)
                 : Condition.warning(Kind.NETWORKS, cause, cure);

@@ -15,9 +15,9 @@ public final class LostLeader {
     /// own.
     ///
     /// @param managers the other managers that have a vote, by name, with the answers of their ports
-    public static Condition of(Map<String, Candidacy.Response> managers) {
-        List<String> silent = named(managers, Candidacy.Response.SILENT);
-        List<String> closed = named(managers, Candidacy.Response.REFUSES);
+    public static Condition of(Map<String, Candidacy.ProbeResult> managers) {
+        List<String> silent = named(managers, Candidacy.ProbeResult.SILENT);
+        List<String> closed = named(managers, Candidacy.ProbeResult.REFUSES);
         String cause = "this manager finds no leader, so it knows nothing of the swarm"
                 + (silent.isEmpty() ? "" : "; no response comes from " + Problems.some(silent))
                 + (closed.isEmpty() ? "" : "; no manager listens on " + Problems.some(closed));
@@ -40,7 +40,7 @@ public final class LostLeader {
                                         : " Only if they are off for good, run `docker swarm init --force-new-cluster` here"));
     }
 
-    private static List<String> named(Map<String, Candidacy.Response> all, Candidacy.Response desired) {
+    private static List<String> named(Map<String, Candidacy.ProbeResult> all, Candidacy.ProbeResult desired) {
         return all.keySet().stream().filter(name -> all.get(name) == desired).toList();
     }
 }

@@ -2,7 +2,7 @@ package io.panal.core.health;
 
 import io.panal.core.manager.orchestrator.BudgetWaits;
 import io.panal.core.manager.orchestrator.BudgetWaits.Wait;
-import io.panal.core.manager.orchestrator.BudgetWaits.Work;
+import io.panal.core.manager.orchestrator.BudgetWaits.DisruptionKind;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.Members;
 import io.panal.core.model.Condition;
@@ -46,9 +46,9 @@ final class MemberProblems {
     /// because its user is about to switch the node off.
     private static boolean isLasting(Wait wait, Service service, Observation seen) {
         return wait.awaited().isPassing()
-                ? wait.work() != Work.BACKUP
+                ? wait.work() != DisruptionKind.BACKUP
                         && seen.hasLasted(since(wait, service), START_GRACE.plus(DisruptionBudget.monitor(service)))
-                : wait.work() == Work.DRAIN || seen.hasLasted(since(wait, service), GRACE);
+                : wait.work() == DisruptionKind.DRAIN || seen.hasLasted(since(wait, service), GRACE);
     }
 
     private static Instant since(Wait wait, Service service) {
@@ -61,14 +61,14 @@ final class MemberProblems {
         int raised = service.spec().maxUnavailable().orElseThrow() + 1;
         int members = Members.of(service, seen.view()).size();
         String condition = 2 * raised >= members ? "needs no majority of its members" : "may lose one more";
-        String otherwise = wait.work() == Work.BACKUP
+        String otherwise = wait.work() == DisruptionKind.BACKUP
                 ? "a backup by %s needs no pause".formatted(Label.BACKUP_DUMP)
                 : "only if the service %s, run `docker service update -d --label-add %s=%d %s`, and set it back later"
                         .formatted(condition, Label.MAX_UNAVAILABLE, raised, name);
         Condition what = Condition.warning(
                 Condition.Kind.SERVICES,
                 "service %s: %s".formatted(name, wait.sentence()),
-                (wait.work() == Work.DRAIN ? "leave the drained node running, and " : "") + "bring that task back; "
+                (wait.work() == DisruptionKind.DRAIN ? "leave the drained node running, and " : "") + "bring that task back; "
                         + otherwise);
         return Problem.of(
                         Problem.Subject.of(service),

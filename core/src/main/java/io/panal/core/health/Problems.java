@@ -116,7 +116,7 @@ public final class Problems {
                 .filter(problem -> problem.kind() == Kind.DAEMON || problem.kind() == Kind.LEADER)
                 .filter(problem -> problem.severity() == Severity.CRITICAL)
                 .forEach(slow -> blameHost(slow, byId));
-        return Effects.arranged(byId.values());
+        return ProblemOrder.arranged(byId.values());
     }
 
     /// A daemon is slow if its host waits for a disk or for processors, and that is then as severe.

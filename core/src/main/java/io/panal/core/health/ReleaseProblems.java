@@ -1,13 +1,13 @@
 package io.panal.core.health;
 
 import io.panal.core.access.Stacks;
-import io.panal.core.manager.orchestrator.Verdicts;
+import io.panal.core.manager.orchestrator.ReleaseVerdicts;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Label;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
-import io.panal.core.model.StackRecord.Judgement;
+import io.panal.core.model.StackRecord.Outcome;
 import io.panal.core.model.StackRecord.StackRelease;
 import io.panal.core.model.StackRecord.Verdict;
 import io.panal.core.store.StackHistory;
@@ -37,8 +37,8 @@ final class ReleaseProblems {
                 .filter(newest -> newest.judgement().verdict() == Verdict.ROLLED_BACK);
         String reason = release.map(StackRelease::judgement)
                 .filter(judgement -> judgement.service().equals(name))
-                .map(Judgement::cause)
-                .or(() -> Verdicts.failureOfUpdate(service, seen.view()))
+                .map(Outcome::cause)
+                .or(() -> ReleaseVerdicts.failureOfUpdate(service, seen.view()))
                 .or(() -> service.spec().settings().find(Label.UPDATE_MAX_5XX).isPresent()
                         ? Optional.of("no task has failed, so the new ones probably responded with too many 5xx")
                         : Optional.empty())

@@ -2,7 +2,7 @@ package io.panal.core.health;
 
 import io.panal.core.access.ServiceBindings;
 import io.panal.core.fence.Fences;
-import io.panal.core.manager.orchestrator.Pulls;
+import io.panal.core.manager.orchestrator.UpdatePrePulls;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.model.Condition;
@@ -217,7 +217,7 @@ final class ServiceProblems {
     }
 
     private Optional<Problem> pulling(Service service, Task old) {
-        if (!Pulls.isAwaited(old, service, view)) {
+        if (!UpdatePrePulls.isAwaited(old, service, view)) {
             return Optional.empty();
         }
         return service.updateStatus()
@@ -249,7 +249,7 @@ final class ServiceProblems {
         Duration needed = head.pace().crashes() < 2
                 ? RECOVERY_TIME
                 : Duration.ofSeconds(
-                        Math.clamp(2 * ran.toSeconds(), RECOVERY_TIME.toSeconds(), Task.Pace.STABLE_RUN.toSeconds()));
+                        Math.clamp(2 * ran.toSeconds(), RECOVERY_TIME.toSeconds(), Task.Timing.STABLE_RUN.toSeconds()));
         boolean hasRecovered = !head.isEnded()
                 && head.pace()
                         .runningSince()
@@ -289,7 +289,7 @@ final class ServiceProblems {
             return Optional.empty();
         }
         Duration longest = Collections.max(List.of(ranFor(slot.get(1)), ranFor(slot.get(2))));
-        if (longest.compareTo(Task.Pace.STABLE_RUN) < 0
+        if (longest.compareTo(Task.Timing.STABLE_RUN) < 0
                 || seen.hasLasted(slot.getFirst().meta().createdAt(), longest.multipliedBy(2))) {
             return Optional.empty();
         }
@@ -307,7 +307,7 @@ final class ServiceProblems {
                 .filter(ended -> STOP_STATUSES.contains(ended.exitCode()))
                 .isPresent();
         if (isSignalled
-                || ranFor(last).compareTo(Task.Pace.STABLE_RUN) < 0
+                || ranFor(last).compareTo(Task.Timing.STABLE_RUN) < 0
                 || seen.hasLasted(last.status().timestamp(), ranFor(last).multipliedBy(2))) {
             return Optional.empty();
         }

@@ -2,8 +2,8 @@ package io.panal.core.health;
 
 import io.panal.core.fence.Fences;
 import io.panal.core.manager.scheduler.CopyNodes;
-import io.panal.core.manager.scheduler.Destinations;
-import io.panal.core.manager.volumes.Takeovers;
+import io.panal.core.manager.scheduler.VolumeDestinations;
+import io.panal.core.manager.volumes.Failovers;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
@@ -63,7 +63,7 @@ final class StandbyProblems {
         return found;
     }
 
-    private static Condition takeover(Volume volume, Standby.Takeover last, Observation seen) {
+    private static Condition takeover(Volume volume, Standby.Failover last, Observation seen) {
         boolean isNews = last.isAutomatic() && !seen.hasLasted(last.at(), TAKEOVER_WARNING_RETENTION);
         String loss = last.loss().map(Standby::describeLoss).orElse("what was written there")
                 + (last.isLossless() ? "" : " after " + shown(last.copiedAt(), seen));
@@ -101,12 +101,12 @@ final class StandbyProblems {
                         group.lastWriteAt().isPresent()
                                 ? Standby.describeLoss(group.loss(now))
                                 : "the writes since then");
-        Optional<String> obstacle = Takeovers.obstacle(group, view);
+        Optional<String> obstacle = Failovers.obstacle(group, view);
         if (obstacle.isPresent() || !group.isAutomatic()) {
             return Optional.of(remedy + obstacle.map(", but %s"::formatted).orElse(""));
         }
         return Optional.of(remedy
-                + Takeovers.obstacleToAuto(group, view, now)
+                + Failovers.obstacleToAuto(group, view, now)
                         .map(". That does not happen by itself, because %s"::formatted)
                         .orElseGet(() -> ". If a task needs it, that happens by itself " + describeGrace(group, seen)));
     }
@@ -121,7 +121,7 @@ final class StandbyProblems {
                 .or(() -> group.standby()
                         .flatMap(Standby::outage)
                         .filter(outage -> outage.fault() != Standby.Fault.DOWN || outage.followsBlackout())
-                        .map(outage -> shown(outage.since(), seen).plus(Takeovers.graceOf(outage))))
+                        .map(outage -> shown(outage.since(), seen).plus(Failovers.graceOf(outage))))
                 .map(end -> "unless the node serves it again by " + end)
                 .orElse("once the node's lease has ended");
     }
@@ -145,10 +145,10 @@ final class StandbyProblems {
         if (group.origin().condition().state() != Volume.State.PRESENT) {
             return Optional.empty();
         }
-        boolean isSuited = Destinations.forStandby(group.group(), node -> !node.equals(group.owner()), seen.view())
+        boolean isSuited = VolumeDestinations.forStandby(group.group(), node -> !node.equals(group.owner()), seen.view())
                 .isPresent();
         CopyNodes allowed = CopyNodes.of(group.volumes(), seen.view());
-        boolean isAllowed = Destinations.forStandby(
+        boolean isAllowed = VolumeDestinations.forStandby(
                         group.group(),
                         node -> !node.equals(group.owner()) && allowed.allows(node, seen.view()),
                         seen.view())
@@ -163,7 +163,7 @@ final class StandbyProblems {
                             "start or label such a node, or change that label on the volume or with `panal swarm update --copy-nodes`"));
         }
         Optional<String> lack =
-                isSuited ? Optional.empty() : Destinations.hostObstacleElsewhere(group.group(), seen.view());
+                isSuited ? Optional.empty() : VolumeDestinations.hostObstacleElsewhere(group.group(), seen.view());
         if (lack.isPresent()) {
             return Optional.of(warning(
                     "standby",
@@ -188,7 +188,7 @@ final class StandbyProblems {
         return seen.view()
                 .nodes()
                 .find(standby.node())
-                .flatMap(node -> Destinations.obstacle(group.group(), node, seen.view()))
+                .flatMap(node -> VolumeDestinations.obstacle(group.group(), node, seen.view()))
                 .map(reason -> warning(
                         "standby",
                         standby.unfitSince().orElse(standby.round().startedAt()),
@@ -284,7 +284,7 @@ final class StandbyProblems {
                         .allMatch(service -> service.spec().isFenced())) {
             return Optional.empty();
         }
-        return Takeovers.unfenced(group, seen.view())
+        return Failovers.unfenced(group, seen.view())
                 .map(reason -> warning(
                         "fence",
                         group.origin().meta().updatedAt(),

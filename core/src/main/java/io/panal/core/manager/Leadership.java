@@ -11,15 +11,15 @@ import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.dispatcher.Liveness;
-import io.panal.core.manager.keys.Secrets;
+import io.panal.core.manager.keys.KeySequence;
 import io.panal.core.manager.orchestrator.Rollouts;
-import io.panal.core.manager.orchestrator.Verdicts;
+import io.panal.core.manager.orchestrator.ReleaseVerdicts;
 import io.panal.core.manager.scaler.Scaler;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.CpuClock;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
-import io.panal.core.manager.turn.Names;
+import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.manager.turn.TimeSlice;
 import io.panal.core.manager.turn.Turn;
@@ -45,19 +45,19 @@ import java.util.Optional;
 /// If it is unknown whether a batch was committed, the leader makes no decisions until it has committed an empty
 /// batch. The state after the empty batch shows what happened to the first one.
 final class Leadership {
-    private record Waiting(Asked asked, Response response) {
+    private record PendingResponse(Asked asked, Response response) {
         long request() {
             return asked.request();
         }
     }
 
     /// @param changes the proposed batch; `view` is still the state before it
-    private record Underway(long number, Batch changes, List<Waiting> responses) {}
+    private record InFlightBatch(long number, Batch changes, List<PendingResponse> responses) {}
 
     private final long term;
     private final Limits limits;
-    private final Names names;
-    private final Secrets secrets;
+    private final IdGenerator names;
+    private final KeySequence secrets;
     private final Agenda agenda = new Agenda();
     private final Rollouts rollouts = new Rollouts();
     private final SteadyTime time;
@@ -69,12 +69,12 @@ final class Leadership {
     private final Id<Node> self;
     private final MemberReconciler members;
     private View view;
-    private Optional<Underway> underway = Optional.empty();
+    private Optional<InFlightBatch> underway = Optional.empty();
     private Optional<Instant> doubtful = Optional.empty();
-    private final Sweep sweep;
+    private final ServiceSweep sweep;
     private final VolumeSteps volumes = new VolumeSteps();
     private final Scaler scaler = new Scaler();
-    private final Verdicts verdicts = new Verdicts();
+    private final ReleaseVerdicts verdicts = new ReleaseVerdicts();
     private final RouteTraffic traffic = new RouteTraffic();
     private final ErrorGate errorGate = new ErrorGate();
     private final DecisionRecorder recorder = new DecisionRecorder();
@@ -91,16 +91,16 @@ final class Leadership {
     /// What lasts from term to term.
     ///
     /// @param batches how many batches this node has proposed so far, so that no number is used twice
-    record Inherited(long batches, MemberReconciler members, Liveness liveness) {}
+    record InheritedState(long batches, MemberReconciler members, Liveness liveness) {}
 
-    Leadership(Led led, Limits limits, CpuClock cpuClock, Instant now, Inherited inherited) {
+    Leadership(Led led, Limits limits, CpuClock cpuClock, Instant now, InheritedState inherited) {
         this.term = led.term();
         this.limits = limits;
         this.cpuClock = cpuClock;
-        this.sweep = new Sweep(limits);
+        this.sweep = new ServiceSweep(limits);
         this.batchChanges = limits.batchChanges();
-        this.names = new Names(led.chance().names());
-        this.secrets = new Secrets(led.chance().secrets());
+        this.names = new IdGenerator(led.chance().names());
+        this.secrets = new KeySequence(led.chance().secrets());
         this.view = led.view();
         this.self = led.self();
         this.batches = inherited.batches();
@@ -169,8 +169,8 @@ final class Leadership {
     }
 
     /// Returns nothing for a batch of an earlier term.
-    private Optional<Underway> finished(long batch) {
-        Optional<Underway> done = underway.filter(known -> known.number() == batch);
+    private Optional<InFlightBatch> finished(long batch) {
+        Optional<InFlightBatch> done = underway.filter(known -> known.number() == batch);
         if (done.isPresent()) {
             underway = Optional.empty();
         }
@@ -178,7 +178,7 @@ final class Leadership {
     }
 
     void committed(Committed event, List<ManagerEffect> effects) {
-        Optional<Underway> done = finished(event.batch());
+        Optional<InFlightBatch> done = finished(event.batch());
         if (done.isEmpty()) {
             return;
         }
@@ -214,7 +214,7 @@ final class Leadership {
 
     private void follow(Batch changes, View next) {
         try {
-            dispatcher.changed(Changed.by(changes, view, next), next);
+            dispatcher.changed(AffectedOrders.by(changes, view, next), next);
         } catch (RuntimeException | StackOverflowError failure) {
             quarantine.note("version=" + next.version(), failure);
             dispatcher.forgetOrders();
@@ -281,8 +281,8 @@ final class Leadership {
         });
     }
 
-    private void reply(List<Waiting> responses, List<ManagerEffect> effects) {
-        for (Waiting waiting : responses) {
+    private void reply(List<PendingResponse> responses, List<ManagerEffect> effects) {
+        for (PendingResponse waiting : responses) {
             Response response = switch (waiting.response()) {
                 case Response.Done(String id, long _, List<String> warnings) ->
                     new Response.Done(id, view.version(), warnings);
@@ -367,13 +367,13 @@ final class Leadership {
         if (hasUnsentResponse) {
             turn.markAwaited();
         }
-        List<Waiting> responses = new ArrayList<>();
+        List<PendingResponse> responses = new ArrayList<>();
         List<DecisionEntry> decisions;
         try {
             admit(turn, responses, effects);
             scaler.reconcile(turn).map(ManagerEffect.Measured::new).ifPresent(effects::add);
             overdue = TurnSteps.run(
-                    turn, new TurnSteps.Memory(agenda, rollouts, dispatcher, volumes, members, verdicts), secrets);
+                    turn, new TurnSteps.LeaderState(agenda, rollouts, dispatcher, volumes, members, verdicts), secrets);
             decisions = recorder.record(turn);
         } catch (RuntimeException | StackOverflowError failure) {
             if (!recover(turn, responses, failure, effects)) {
@@ -394,14 +394,14 @@ final class Leadership {
     }
 
     /// @param responses receives the requests that wait for the commit
-    private void admit(Turn turn, List<Waiting> responses, List<ManagerEffect> effects) {
+    private void admit(Turn turn, List<PendingResponse> responses, List<ManagerEffect> effects) {
         requests.admit(turn, asked -> {
             turn.worksFor(new Turn.Suspect.OfRequest(asked.request()));
             Response response = Control.apply(asked.command(), turn, members.voters(), dispatcher.unclaimed());
             // The indexes must take the change here, or every manager would fail on it after the commit.
             View _ = turn.view();
             if (response instanceof Response.Done) {
-                responses.add(new Waiting(asked, response));
+                responses.add(new PendingResponse(asked, response));
             } else {
                 effects.add(new ManagerEffect.Reply(asked.request(), response));
             }
@@ -412,7 +412,7 @@ final class Leadership {
     /// Throws a failed turn's draft away, removes its cause, and has the next turn do the rest again.
     ///
     /// @return false if nothing can be blamed, so that every turn would fail
-    private boolean recover(Turn turn, List<Waiting> responses, Throwable failure, List<ManagerEffect> effects) {
+    private boolean recover(Turn turn, List<PendingResponse> responses, Throwable failure, List<ManagerEffect> effects) {
         if (turn.suspect().isEmpty() && !responses.isEmpty()) {
             responses.forEach(waiting -> refuse(waiting.request(), failure, effects));
             responses.clear();
@@ -439,9 +439,9 @@ final class Leadership {
         effects.add(new ManagerEffect.Reply(request, new Response.Refused(reason)));
     }
 
-    private void propose(Batch batch, List<Waiting> responses, List<ManagerEffect> effects) {
+    private void propose(Batch batch, List<PendingResponse> responses, List<ManagerEffect> effects) {
         batches++;
-        underway = Optional.of(new Underway(batches, batch, responses));
+        underway = Optional.of(new InFlightBatch(batches, batch, responses));
         effects.add(new ManagerEffect.Propose(term, batches, batch));
     }
 

@@ -80,7 +80,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
             case Led led -> {
                 stepDown(Responses.NO_LEADER, effects);
                 leadership = Optional.of(new Leadership(
-                        led, limits, cpuClock, now, new Leadership.Inherited(batches, members, liveness)));
+                        led, limits, cpuClock, now, new Leadership.InheritedState(batches, members, liveness)));
             }
             case Deposed _ -> stepDown(Responses.NO_LEADER, effects);
             case Abandoned(long batch, String _) ->

@@ -24,15 +24,15 @@ public sealed interface ManagerEvent {
     ///
     /// @param chance random values for the whole term
     /// @param idleTime a lower bound for the time since an earlier leader proposed a batch that was committed
-    record Led(long term, View view, Id<Node> self, Chance chance, Duration idleTime) implements ManagerEvent {
-        public Led(long term, View view, Id<Node> self, Chance chance) {
+    record Led(long term, View view, Id<Node> self, RandomSeeds chance, Duration idleTime) implements ManagerEvent {
+        public Led(long term, View view, Id<Node> self, RandomSeeds chance) {
             this(term, view, self, chance, Duration.ZERO);
         }
     }
 
     /// @param names seed for the ids of tasks
     /// @param secrets seed for keys: at least 256 unpredictable bits, in any encoding
-    record Chance(long names, String secrets) {}
+    record RandomSeeds(long names, String secrets) {}
 
     /// This node no longer leads. The manager answers waiting requests as unavailable, and drops everything that
     /// is not in the state.

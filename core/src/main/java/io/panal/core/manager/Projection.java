@@ -1,18 +1,18 @@
 package io.panal.core.manager;
 
-import io.panal.core.Jumps;
+import io.panal.core.ClockJumps;
 import io.panal.core.fence.Fences;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.dispatcher.LeaseGrants;
-import io.panal.core.manager.keys.Secrets;
+import io.panal.core.manager.keys.KeySequence;
 import io.panal.core.manager.orchestrator.Rollouts;
-import io.panal.core.manager.orchestrator.Verdicts;
+import io.panal.core.manager.orchestrator.ReleaseVerdicts;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.NodeSuitability;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
-import io.panal.core.manager.turn.Names;
+import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.VolumeSteps;
 import io.panal.core.model.Id;
@@ -51,9 +51,9 @@ public final class Projection {
     private final Instant begin;
     private final List<Task> tasks;
     private final Set<Id<Service>> services = new LinkedHashSet<>();
-    private final Names names = new Names(0);
-    private final Secrets secrets = new Secrets("keys that nothing uses");
-    private final TurnSteps.Memory memory;
+    private final IdGenerator names = new IdGenerator(0);
+    private final KeySequence secrets = new KeySequence("keys that nothing uses");
+    private final TurnSteps.LeaderState memory;
     private View view;
     private Duration elapsed = Duration.ZERO;
 
@@ -62,13 +62,13 @@ public final class Projection {
         this.view = view;
         begin = now;
         tasks = tasksOn(node, view);
-        memory = new TurnSteps.Memory(
+        memory = new TurnSteps.LeaderState(
                 new Agenda(),
                 new Rollouts(),
                 new Dispatcher(LIMITS, now),
                 VolumeSteps.withoutSweep(),
                 new MemberReconciler(),
-                Verdicts.withoutPolling());
+                ReleaseVerdicts.withoutPolling());
         Map<String, Volume.Content> shared = new TreeMap<>();
         for (Task task : tasks) {
             services.add(task.serviceId());
@@ -196,7 +196,7 @@ public final class Projection {
 
     /// Waits pass, but the time of day stands still, so that no schedule begins anything.
     private void run(Consumer<Turn> news) {
-        var turn = new Turn(view, new Moment(begin.plus(elapsed), Jumps.NONE, elapsed), names, LIMITS);
+        var turn = new Turn(view, new Moment(begin.plus(elapsed), ClockJumps.NONE, elapsed), names, LIMITS);
         turn.attendsOnly(services::contains);
         news.accept(turn);
         memory.agenda().advanceTo(turn.now());

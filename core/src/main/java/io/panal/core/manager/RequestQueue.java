@@ -41,10 +41,10 @@ final class RequestQueue {
 
     private final SlicePacer pacer = new SlicePacer();
 
-    private record Waiting(Asked request, Instant since) {}
+    private record QueuedRequest(Asked request, Instant since) {}
 
     private static final class Bucket {
-        private final Deque<Waiting> waiting = new ArrayDeque<>();
+        private final Deque<QueuedRequest> waiting = new ArrayDeque<>();
         /// The time from which the deployer has credit again.
         private Instant paidAt = Instant.EPOCH;
 
@@ -62,14 +62,14 @@ final class RequestQueue {
 
     void add(Asked request, Instant now) {
         findBucket(request)
-                .ifPresentOrElse(bucket -> bucket.waiting.add(new Waiting(request, now)), () -> trusted.add(request));
+                .ifPresentOrElse(bucket -> bucket.waiting.add(new QueuedRequest(request, now)), () -> trusted.add(request));
     }
 
     /// Puts a command back at the head of its sender's queue, because its turn was discarded.
     void putBack(Asked request, Instant now) {
         findBucket(request)
                 .ifPresentOrElse(
-                        bucket -> bucket.waiting.addFirst(new Waiting(request, now)), () -> trusted.addFirst(request));
+                        bucket -> bucket.waiting.addFirst(new QueuedRequest(request, now)), () -> trusted.addFirst(request));
     }
 
     private Optional<Bucket> findBucket(Asked request) {
@@ -152,6 +152,6 @@ final class RequestQueue {
                 trusted.stream(),
                 buckets.values().stream()
                         .flatMap(bucket -> bucket.waiting.stream())
-                        .map(Waiting::request));
+                        .map(QueuedRequest::request));
     }
 }

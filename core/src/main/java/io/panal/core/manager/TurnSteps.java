@@ -6,12 +6,12 @@ import io.panal.core.manager.allocator.SlotAddresses;
 import io.panal.core.manager.control.ClusterControl;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.keys.NetworkKeys;
-import io.panal.core.manager.keys.Secrets;
+import io.panal.core.manager.keys.KeySequence;
 import io.panal.core.manager.orchestrator.Dependencies;
 import io.panal.core.manager.orchestrator.FencedSlots;
 import io.panal.core.manager.orchestrator.Rollouts;
-import io.panal.core.manager.orchestrator.Services;
-import io.panal.core.manager.orchestrator.Verdicts;
+import io.panal.core.manager.orchestrator.ServiceReconciler;
+import io.panal.core.manager.orchestrator.ReleaseVerdicts;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.manager.scheduler.HostCheckHolds;
@@ -62,16 +62,16 @@ final class TurnSteps {
     private TurnSteps() {}
 
     /// What a leader keeps from one turn to the next.
-    record Memory(
+    record LeaderState(
             Agenda agenda,
             Rollouts rollouts,
             Dispatcher dispatcher,
             VolumeSteps volumes,
             MemberReconciler members,
-            Verdicts verdicts) {}
+            ReleaseVerdicts verdicts) {}
 
     /// @return see [Dispatcher#overdueAt]
-    static Instant run(Turn turn, Memory memory, Secrets secrets) {
+    static Instant run(Turn turn, LeaderState memory, KeySequence secrets) {
         memory.dispatcher().reconcile(turn);
         memory.members().record(turn);
         ClusterControl.endRotation(turn);
@@ -79,7 +79,7 @@ final class TurnSteps {
     }
 
     /// The steps after the news of the nodes, which a [Projection] makes up.
-    static Instant decide(Turn turn, Memory memory, Secrets secrets) {
+    static Instant decide(Turn turn, LeaderState memory, KeySequence secrets) {
         Agenda agenda = memory.agenda();
         Dispatcher dispatcher = memory.dispatcher();
         VolumeSteps volumes = memory.volumes();
@@ -102,7 +102,7 @@ final class TurnSteps {
         memory.verdicts().reconcile(turn, asked);
         volumes.admitPauses(turn);
         volumes.pinRunning(turn, dispatcher.unclaimed());
-        Set<Id<Revision>> retried = Retries.due(turn, asked, allocator);
+        Set<Id<Revision>> retried = PendingTaskRetries.due(turn, asked, allocator);
         turn.retry(retried);
         allocator.tasks();
         turn.worksForAll();
@@ -137,17 +137,17 @@ final class TurnSteps {
     /// Examines the services that are awake; those of deployers only for one slice, unless this turn has changed them.
     ///
     /// @return the examined services
-    private static List<Id<Service>> examineServices(Turn turn, Memory memory) {
+    private static List<Id<Service>> examineServices(Turn turn, LeaderState memory) {
         Agenda agenda = memory.agenda();
         List<Id<Service>> examined = new ArrayList<>();
-        Consumer<Agenda.Look> examination = look -> {
+        Consumer<Agenda.Scope> examination = look -> {
             if (turn.attends(look.service())) {
                 examined.add(look.service());
-                Services.reconcile(look, turn, agenda, memory.rollouts());
+                ServiceReconciler.reconcile(look, turn, agenda, memory.rollouts());
             }
         };
         while (!turn.isFull() && !agenda.isIdle()) {
-            Agenda.Look look = agenda.next().orElseThrow();
+            Agenda.Scope look = agenda.next().orElseThrow();
             Optional<Service> deferred = findConfined(look.service(), turn.view())
                     .filter(service -> turn.hasSpentSlice() || !turn.draft().changes(service));
             if (deferred.isPresent()) {
@@ -192,7 +192,7 @@ final class TurnSteps {
     }
 
     /// Assigns the turn's waiting tasks to nodes, except those that something holds back.
-    private static void placeTasks(Turn turn, Memory memory) {
+    private static void placeTasks(Turn turn, LeaderState memory) {
         NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.of(turn, memory.agenda()::askAgain));
         held.addAll(Dependencies.hold(turn));
         held.addAll(HostCheckHolds.of(turn, memory.agenda()::askAgain));

@@ -39,9 +39,9 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     static final Duration LONGEST_PROBE_PAUSE = Duration.ofSeconds(1);
 
     private final Id<Node> self;
-    private Seen seen = new Seen(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
+    private RaftStatus seen = new RaftStatus(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
     private Optional<Suspicion> suspicion = Optional.empty();
-    private Optional<Vacancy> vacancy = Optional.empty();
+    private Optional<ElectionSchedule> vacancy = Optional.empty();
     /// This member does not stand before this time, because another one has asked for its vote.
     private Instant standsBackUntil = Instant.MIN;
     /// When another member last asked for a vote or announced its start.
@@ -63,9 +63,9 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// @param leader the leader that this member follows, even if it has died since
     /// @param silence time since the leader's last message; zero if there is no leader
     /// @param members the members with a vote, in the order of their ids
-    public record Seen(Role role, Optional<Id<Node>> leader, Duration silence, List<Id<Node>> members)
+    public record RaftStatus(Role role, Optional<Id<Node>> leader, Duration silence, List<Id<Node>> members)
             implements Event {
-        public Seen {
+        public RaftStatus {
             members = List.copyOf(members);
         }
     }
@@ -77,10 +77,10 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     public record StreamEnded(Id<Node> node) implements Event {}
 
     /// The result of [ProbeLeader].
-    public record LeaderProbed(Id<Node> node, Response response) implements Event {}
+    public record LeaderProbed(Id<Node> node, ProbeResult response) implements Event {}
 
     /// How a host answers a connection attempt to its managers' port.
-    public enum Response {
+    public enum ProbeResult {
         /// A process accepted the connection.
         LISTENS,
         /// The host's kernel refused the connection.
@@ -90,28 +90,28 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     }
 
     /// Another member asks for this member's vote.
-    public record VoteAsked(Id<Node> by) implements Event {}
+    public record VoteRequested(Id<Node> by) implements Event {}
 
     /// Another member asks whether this member would vote for it. The Raft engine gets the question after
     /// [RespondToPreVotes].
-    public record PreVoteAsked(Id<Node> by) implements Event {}
+    public record PreVoteRequested(Id<Node> by) implements Event {}
 
     /// Another member announces its start, as every member does.
-    public record Greeted(Id<Node> by) implements Event {}
+    public record PeerStarted(Id<Node> by) implements Event {}
 
     /// The time of [#wakeAt] has come.
     public record Woken() implements Event {}
 
     public sealed interface Effect {}
 
-    /// Ask the Raft engine for its state; [Seen] is the answer.
-    public record Look() implements Effect {}
+    /// Ask the Raft engine for its state; [RaftStatus] is the answer.
+    public record QueryRaftStatus() implements Effect {}
 
     /// Try to connect to the member's address; [LeaderProbed] is the answer.
     public record ProbeLeader(Id<Node> node) implements Effect {}
 
     /// Stop following this leader until its next message. The Raft engine grants no pre-vote while it follows one.
-    public record Forget(Id<Node> leader) implements Effect {}
+    public record ForgetLeader(Id<Node> leader) implements Effect {}
 
     /// Pass all waiting pre-votes to the Raft engine, after the effects before this one.
     public record RespondToPreVotes() implements Effect {}
@@ -152,9 +152,9 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// @param latest the latest time to which others can postpone this turn, because a member that can never win
     ///     may ask again and again
     /// @param stood when this member last stood; empty once the result is known
-    private record Vacancy(Optional<Id<Node>> gone, int round, Instant turn, Instant latest, Optional<Instant> stood) {
-        Vacancy putOff(Instant until) {
-            return new Vacancy(gone, round, later(turn, until.isBefore(latest) ? until : latest), latest, stood);
+    private record ElectionSchedule(Optional<Id<Node>> gone, int round, Instant turn, Instant latest, Optional<Instant> stood) {
+        ElectionSchedule putOff(Instant until) {
+            return new ElectionSchedule(gone, round, later(turn, until.isBefore(latest) ? until : latest), latest, stood);
         }
 
         Optional<Instant> look() {
@@ -178,16 +178,16 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
 
     private List<Effect> handle(Event event, Instant now) {
         return switch (event) {
-            case Seen news -> see(news, now);
+            case RaftStatus news -> see(news, now);
             case StreamBegan(Id<Node> node) -> trust(node);
             case StreamEnded(Id<Node> node) -> isFollowed(node) ? suspect(node, now) : List.of();
-            case LeaderProbed(Id<Node> node, Response response) -> heard(node, response, now);
-            case VoteAsked(Id<Node> by) -> {
+            case LeaderProbed(Id<Node> node, ProbeResult response) -> heard(node, response, now);
+            case VoteRequested(Id<Node> by) -> {
                 standBack(by, now);
                 yield List.of();
             }
-            case PreVoteAsked(Id<Node> by) -> checkLeader(by, now);
-            case Greeted _ -> beginRounds(now);
+            case PreVoteRequested(Id<Node> by) -> checkLeader(by, now);
+            case PeerStarted _ -> beginRounds(now);
             case Woken _ -> wake(now);
         };
     }
@@ -195,7 +195,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     @Override
     public Optional<Instant> wakeAt() {
         return Stream.of(
-                        suspicion.flatMap(Suspicion::again), vacancy.map(Vacancy::turn), vacancy.flatMap(Vacancy::look))
+                        suspicion.flatMap(Suspicion::again), vacancy.map(ElectionSchedule::turn), vacancy.flatMap(ElectionSchedule::look))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());
     }
@@ -204,9 +204,9 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return seen.leader().filter(node::equals).isPresent();
     }
 
-    private List<Effect> see(Seen news, Instant now) {
+    private List<Effect> see(RaftStatus news, Instant now) {
         seen = news;
-        Optional<Id<Node>> gone = vacancy.flatMap(Vacancy::gone);
+        Optional<Id<Node>> gone = vacancy.flatMap(ElectionSchedule::gone);
         if (news.role() == Role.LEADER || news.leader().isPresent()) {
             vacancy = Optional.empty();
             // The leader is back, or one of its last messages was late.
@@ -255,35 +255,35 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
 
     private List<Effect> trust(Id<Node> node) {
         suspicion = suspicion.filter(doubt -> !doubt.node().equals(node));
-        return List.of(new Look());
+        return List.of(new QueryRaftStatus());
     }
 
-    private List<Effect> heard(Id<Node> node, Response response, Instant now) {
+    private List<Effect> heard(Id<Node> node, ProbeResult response, Instant now) {
         if (suspicion.filter(doubt -> doubt.node().equals(node)).isEmpty()) {
             return List.of();
         }
         Suspicion doubt = suspicion.get();
-        if (response == Response.REFUSES || (response == Response.SILENT && doubt.silent() + 1 >= PROBES)) {
+        if (response == ProbeResult.REFUSES || (response == ProbeResult.SILENT && doubt.silent() + 1 >= PROBES)) {
             suspicion = Optional.empty();
             vacancy = Optional.of(vacant(Optional.of(node), now));
-            return List.of(new Forget(node), new Look());
+            return List.of(new ForgetLeader(node), new QueryRaftStatus());
         }
         // If a process listens, the leader is alive, or is just closing its connections one after the other.
-        suspicion = Optional.of(response == Response.SILENT ? doubt.unanswered(now) : doubt.answered(now));
+        suspicion = Optional.of(response == ProbeResult.SILENT ? doubt.unanswered(now) : doubt.answered(now));
         return List.of();
     }
 
-    private Vacancy vacant(Optional<Id<Node>> gone, Instant now) {
+    private ElectionSchedule vacant(Optional<Id<Node>> gone, Instant now) {
         return turnAt(later(now.plus(turns(0, gone)), standsBackUntil), gone, 0, Optional.empty());
     }
 
-    private static Vacancy turnAt(Instant turn, Optional<Id<Node>> gone, int round, Optional<Instant> stood) {
-        return new Vacancy(gone, round, turn, turn.plus(turn(round + 1)), stood);
+    private static ElectionSchedule turnAt(Instant turn, Optional<Id<Node>> gone, int round, Optional<Instant> stood) {
+        return new ElectionSchedule(gone, round, turn, turn.plus(turn(round + 1)), stood);
     }
 
     /// If this member has stood and is already a follower again, votes arrive within a turn, so rounds can be
     /// short again.
-    private Vacancy outcome(Vacancy open, Instant now) {
+    private ElectionSchedule outcome(ElectionSchedule open, Instant now) {
         if (open.look().filter(at -> !at.isAfter(now)).isEmpty()) {
             return open;
         }
@@ -291,12 +291,12 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         boolean isInTime = seen.role() == Role.FOLLOWER && now.isBefore(stood.plus(FIRST_TURN.multipliedBy(2)));
         return isInTime
                 ? turnAt(later(stood.plus(pause(0, open.gone())), standsBackUntil), open.gone(), 0, Optional.empty())
-                : new Vacancy(open.gone(), open.round(), open.turn(), open.latest(), Optional.empty());
+                : new ElectionSchedule(open.gone(), open.round(), open.turn(), open.latest(), Optional.empty());
     }
 
     /// Another member may ask for a vote before this one knows that there is no leader.
     private void standBack(Id<Node> by, Instant now) {
-        int round = vacancy.map(Vacancy::round).orElse(0);
+        int round = vacancy.map(ElectionSchedule::round).orElse(0);
         // On a slow connection, requests arrive in every round. After a partition, the first one arrives after a
         // long silence.
         boolean isNews = round > 0 && othersHeard.isBefore(now.minus(pause(round, Optional.empty())));
@@ -317,7 +317,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     private List<Effect> beginRounds(Instant now) {
         othersHeard = now;
         vacancy = vacancy.map(open -> {
-            Vacancy first = vacant(open.gone(), now);
+            ElectionSchedule first = vacant(open.gone(), now);
             return first.turn().isBefore(open.turn()) ? first : open;
         });
         return List.of();
@@ -334,13 +334,13 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         if (vacancy.filter(open -> !open.turn().isAfter(now)
                         || open.look().filter(at -> !at.isAfter(now)).isPresent())
                 .isPresent()) {
-            effects.add(new Look());
+            effects.add(new QueryRaftStatus());
         }
         return effects;
     }
 
     private List<Effect> standInTurn(Instant now) {
-        Vacancy open = vacancy.orElseThrow();
+        ElectionSchedule open = vacancy.orElseThrow();
         if (open.turn().isAfter(now)) {
             return List.of();
         }

@@ -2,7 +2,7 @@ package io.panal.core.member;
 
 import io.panal.core.Actor;
 import io.panal.core.manager.control.Command;
-import io.panal.core.manager.control.Repetition;
+import io.panal.core.manager.control.CommandRetries;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
 import io.panal.core.store.View;
@@ -33,7 +33,7 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     public record Begun() implements Event {}
 
     /// The leader's answer to the command; [Responses#NO_LEADER] if it stopped leading in the meantime.
-    public record Answered(Response response) implements Event {}
+    public record Responded(Response response) implements Event {}
 
     /// The leader was still leading when it answered, and its state contains every change that was acknowledged
     /// before the question.
@@ -44,10 +44,10 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     /// No leader received the request.
     ///
     /// @param leaderKnown whether there seems to be a leader nevertheless
-    public record NotLed(boolean leaderKnown) implements Event {}
+    public record LeaderNotReached(boolean leaderKnown) implements Event {}
 
     /// There was no answer. The leader may have carried out the request.
-    public record Lost() implements Event {}
+    public record ResponseLost() implements Event {}
 
     /// This manager has halted, as when its disk is full.
     ///
@@ -58,15 +58,15 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     /// The view that [AwaitView] asked for has arrived, or the deadline has passed.
     ///
     /// @param view this manager's present view
-    public record Viewed(View view) implements Event {}
+    public record ViewWaitEnded(View view) implements Event {}
 
     /// There may be another leader, or the deadline has passed.
-    public record Waited() implements Event {}
+    public record LeaderWaitEnded() implements Event {}
 
     public sealed interface Effect {}
 
     /// Send a command to the leader; if empty, ask for the version of its state.
-    public record Ask(Optional<Command> command) implements Effect {}
+    public record SendToLeader(Optional<Command> command) implements Effect {}
 
     /// Wait until this manager's view has at least this version.
     public record AwaitView(long version, Instant until) implements Effect {}
@@ -105,22 +105,22 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
 
     private Effect next(Event event, Instant now) {
         return switch (event) {
-            case Begun _ -> new Ask(command);
-            case Answered(Response response) -> response.equals(Responses.NO_LEADER) ? lost(now) : answered(response);
+            case Begun _ -> new SendToLeader(command);
+            case Responded(Response response) -> response.equals(Responses.NO_LEADER) ? lost(now) : answered(response);
             case Confirmed(long version) -> awaitView(version);
-            case NotLed(boolean isLeaderKnown) -> awaitLeader(isLeaderKnown, now);
-            case Lost _ -> lost(now);
+            case LeaderNotReached(boolean isLeaderKnown) -> awaitLeader(isLeaderKnown, now);
+            case ResponseLost _ -> lost(now);
             case Halted(String reason, boolean isAlone) ->
                 new End(isAlone && command.isEmpty() ? done(0) : new Response.Unavailable(reason));
-            case Viewed(View view) -> viewed(view);
-            case Waited _ -> deadline.isAfter(now) ? new Ask(kept.isPresent() ? Optional.empty() : command) : over();
+            case ViewWaitEnded(View view) -> viewed(view);
+            case LeaderWaitEnded _ -> deadline.isAfter(now) ? new SendToLeader(kept.isPresent() ? Optional.empty() : command) : over();
         };
     }
 
     private Effect answered(Response response) {
         if (isRepeated) {
             kept = Optional.of(response);
-            return new Ask(Optional.empty());
+            return new SendToLeader(Optional.empty());
         }
         if (response instanceof Response.Done done) {
             kept = Optional.of(response);
@@ -142,18 +142,18 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         if (!isRepeated || command.isEmpty()) {
             return new End(response);
         }
-        Response settled = Repetition.settled(command.get(), response, view);
+        Response settled = CommandRetries.settled(command.get(), response, view);
         return new End(view.version() < desired ? doneOrUnknown(settled) : settled);
     }
 
     /// Without the newest state, the refusal of a repeated command says nothing about its first attempt.
     private static Response doneOrUnknown(Response response) {
-        return response instanceof Response.Done ? response : Repetition.UNKNOWN;
+        return response instanceof Response.Done ? response : CommandRetries.UNKNOWN;
     }
 
     private Effect lost(Instant now) {
         if (command.isPresent() && kept.isEmpty()) {
-            if (!Repetition.isHarmless(command.get())) {
+            if (!CommandRetries.isHarmless(command.get())) {
                 return new End(Responses.NO_LEADER);
             }
             isRepeated = true;

@@ -28,7 +28,7 @@ public final class LogAdmission {
     private final Set<Id<Node>> introduced;
     private final Map<Id<Node>, Instant> leaving = new TreeMap<>();
     private final Map<Id<Node>, Instant> strangers = new TreeMap<>();
-    private Optional<Said> heard = Optional.empty();
+    private Optional<PeerMembers> heard = Optional.empty();
     private Instant heardAt = Instant.MIN;
     private Instant askedAt = Instant.MIN;
     private boolean hasJoined;
@@ -41,8 +41,8 @@ public final class LogAdmission {
     /// @param isIn whether this member is on the list; false while it receives the log from its beginning
     /// @param voters the number of members with a vote
     /// @param leader the leader that this member follows
-    public record Known(long index, Set<Id<Node>> nodes, boolean isIn, int voters, Optional<Id<Node>> leader) {
-        public Known {
+    public record LocalMembers(long index, Set<Id<Node>> nodes, boolean isIn, int voters, Optional<Id<Node>> leader) {
+        public LocalMembers {
             nodes = Collections.unmodifiableSet(new TreeSet<>(nodes));
         }
     }
@@ -50,8 +50,8 @@ public final class LogAdmission {
     /// Another member's answer: its last committed list of members, without a change in progress.
     ///
     /// @param index the index of the entry that lists them; the highest one is the newest
-    public record Said(long index, Set<Id<Node>> nodes) {
-        public Said {
+    public record PeerMembers(long index, Set<Id<Node>> nodes) {
+        public PeerMembers {
             nodes = Collections.unmodifiableSet(new TreeSet<>(nodes));
         }
     }
@@ -77,7 +77,7 @@ public final class LogAdmission {
     }
 
     /// @param wasMember whether the caller was ever a member, as far as this one knows
-    public Verdict called(Id<Node> node, Known known, boolean wasMember, Instant now) {
+    public Verdict called(Id<Node> node, LocalMembers known, boolean wasMember, Instant now) {
         hasJoined |= known.isIn();
         if (known.nodes().isEmpty() && introduced.isEmpty()) {
             // The first leader to call tells a joining member who the others are.
@@ -102,7 +102,7 @@ public final class LogAdmission {
         return isVouchedFor ? Verdict.YES : stranger(node, known, wasMember, now);
     }
 
-    private Verdict stranger(Id<Node> node, Known known, boolean wasMember, Instant now) {
+    private Verdict stranger(Id<Node> node, LocalMembers known, boolean wasMember, Instant now) {
         // A member with a leader has an up-to-date log. With two voters, neither can be replaced without the
         // other's vote.
         boolean isCurrent = known.leader().filter(known.nodes()::contains).isPresent() || known.voters() <= 2;
@@ -120,7 +120,7 @@ public final class LogAdmission {
     }
 
     /// Processes a known member's answer.
-    public void hear(Said said, Instant now) {
+    public void hear(PeerMembers said, Instant now) {
         heardAt = now;
         if (heard.filter(previous -> previous.index() >= said.index()).isEmpty()) {
             heard = Optional.of(said);

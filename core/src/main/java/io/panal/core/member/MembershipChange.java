@@ -31,8 +31,8 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
 
     /// The committed members, when no change is in progress. During a change, the members that it removes may
     /// still be needed, and they delete their logs when they hear that they are removed.
-    public record Seen(List<MemberId> members) implements Event {
-        public Seen {
+    public record MembersListed(List<MemberId> members) implements Event {
+        public MembersListed {
             members = List.copyOf(members);
         }
     }
@@ -48,12 +48,12 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
     public record KeyMissing() implements Event {}
 
     /// The pause has ended.
-    public record Paused() implements Event {}
+    public record PauseEnded() implements Event {}
 
     public sealed interface Effect {}
 
     /// Ask the Raft engine for the members. During a change, the answer is [Failed].
-    public record Look() implements Effect {}
+    public record ListMembers() implements Effect {}
 
     /// Ask the Raft engine to replace the present members, if they are still the same.
     public record Replace(List<MemberId> present, List<MemberId> desired) implements Effect {}
@@ -84,16 +84,16 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
         return Optional.empty();
     }
 
-    /// The first event, a [Seen], starts the time limit.
+    /// The first event, a [MembersListed], starts the time limit.
     @Override
     public List<Effect> on(Event event, Instant now) {
         deadline = deadline.equals(Instant.MAX) ? now.plus(LIMIT) : deadline;
         return List.of(
                 switch (event) {
-                    case Seen(List<MemberId> members) -> next(members);
-                    case Done _ -> new Look();
-                    case Paused _ ->
-                        now.isBefore(deadline) ? new Look() : new End(new Failed("the change took too long"));
+                    case MembersListed(List<MemberId> members) -> next(members);
+                    case Done _ -> new ListMembers();
+                    case PauseEnded _ ->
+                        now.isBefore(deadline) ? new ListMembers() : new End(new Failed("the change took too long"));
                     case NotLeader _, KeyMissing _ -> new End(event);
                     case Failed _ -> now.isBefore(deadline) ? new Pause(PAUSE) : new End(event);
                 });

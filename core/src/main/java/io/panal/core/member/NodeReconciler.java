@@ -1,7 +1,7 @@
 package io.panal.core.member;
 
-import io.panal.core.member.Next.Step;
-import io.panal.core.member.Next.Wait;
+import io.panal.core.member.MembershipAction.Step;
+import io.panal.core.member.MembershipAction.Wait;
 import io.panal.core.member.NodeFacts.Address;
 import io.panal.core.member.NodeFacts.Member;
 import io.panal.core.member.NodeFacts.Session;
@@ -34,11 +34,11 @@ public final class NodeReconciler {
     }
 
     /// @param facts empty outside a swarm, and while the node's files are locked or unreadable
-    /// @param resting steps that must not run now, see [StepPauses]; they hold up only what depends on them
+    /// @param resting steps that must not run now, see [StepBackoff]; they hold up only what depends on them
     /// @param now the host's clock, which may be wrong
-    public static Next next(Intent intent, Optional<NodeFacts> facts, Set<Step> resting, Instant now) {
+    public static MembershipAction next(Intent intent, Optional<NodeFacts> facts, Set<Step> resting, Instant now) {
         Stream<NodeReconciler> inside = facts.map(NodeReconciler::new).stream();
-        Stream<Next> needs = switch (intent) {
+        Stream<MembershipAction> needs = switch (intent) {
             case INIT, JOIN, RESTORE -> Stream.of(Step.ENTER);
             case LEAVE -> Stream.of(Step.LEAVE);
             case STAY_OUT -> inside.map(_ -> Step.STAY_OUT);
@@ -47,18 +47,18 @@ public final class NodeReconciler {
             case NONE -> inside.flatMap(node -> node.needs(now));
         };
         return needs.filter(need -> need != Wait.NOTHING)
-                .map(need -> need instanceof Step step && resting.contains(step) ? new Next.Retry(step) : need)
+                .map(need -> need instanceof Step step && resting.contains(step) ? new MembershipAction.Retry(step) : need)
                 .min(Comparator.comparingInt(NodeReconciler::rank))
                 .orElse(Wait.NOTHING);
     }
 
     /// Steps come first. Of the rest, a cause comes before what follows from it.
-    private static int rank(Next need) {
+    private static int rank(MembershipAction need) {
         return switch (need) {
             case Step _ -> 0;
             case Wait.TOKEN, Wait.IDENTITY, Wait.ROOM, Wait.ADDRESS -> 1;
             case Wait.QUORUM -> 2;
-            case Next.Retry _ -> 3;
+            case MembershipAction.Retry _ -> 3;
             case Wait.LEADER -> 4;
             case Wait _ -> 5;
         };
@@ -68,7 +68,7 @@ public final class NodeReconciler {
         return facts.member().isRunning() ? step : Step.OPEN_LOG;
     }
 
-    private Stream<Next> needs(Instant now) {
+    private Stream<MembershipAction> needs(Instant now) {
         if (facts.session() == Session.REFUSED) {
             return Stream.of(Step.STAY_OUT);
         }
@@ -87,7 +87,7 @@ public final class NodeReconciler {
                 && facts.session() != Session.LOST;
     }
 
-    private Next session() {
+    private MembershipAction session() {
         return switch (facts.session()) {
             case STOPPED -> Step.START_AGENT;
             case LOST -> Wait.LEADER;
@@ -95,7 +95,7 @@ public final class NodeReconciler {
         };
     }
 
-    private Next address() {
+    private MembershipAction address() {
         return switch (facts.address()) {
             case SAME -> Wait.NOTHING;
             case CHANGED -> Step.FOLLOW_ADDRESS;
@@ -104,17 +104,17 @@ public final class NodeReconciler {
     }
 
     /// Without orders, the file is the only sign that a manager has lost its log.
-    private Next seat() {
+    private MembershipAction seat() {
         return orders.isPresent() && (disk.saysManager() != disk.hasLog() || disk.isSeatOld())
                 ? Step.STORE_SEAT
                 : Wait.NOTHING;
     }
 
-    private Next lock() {
+    private MembershipAction lock() {
         return keys.isLocked() && !disk.hasLog() && isIn(Phase.WORKER) ? Step.UNLOCK_KEYS : Wait.NOTHING;
     }
 
-    private Next missingLog() {
+    private MembershipAction missingLog() {
         if (orders.isEmpty()) {
             // The attempt fails, and its error tells the user what is missing.
             return disk.saysManager() && keys.role() == Node.Role.MANAGER ? member() : Wait.NOTHING;
@@ -125,7 +125,7 @@ public final class NodeReconciler {
         return closedFor(disk.hasRoom() ? Step.CREATE_LOG : Wait.ROOM);
     }
 
-    private Next log() {
+    private MembershipAction log() {
         if (disk.log().isPresent() && disk.log().equals(orders.flatMap(Membership.Orders::dismissed))) {
             return closedFor(Step.ERASE_LOG);
         }
@@ -141,12 +141,12 @@ public final class NodeReconciler {
         return keys.role() == Node.Role.WORKER ? closedFor(Wait.DISMISSAL) : member();
     }
 
-    private Next closedFor(Next next) {
+    private MembershipAction closedFor(MembershipAction next) {
         return facts.member() == Member.CLOSED ? next : Step.CLOSE_LOG;
     }
 
     /// A log runs until it is dismissed, whatever the phase: its own removal may need its vote.
-    private Next member() {
+    private MembershipAction member() {
         if (facts.member().isRunning() && isIn(Phase.LEAVING, Phase.WORKER)) {
             return Wait.DISMISSAL;
         }
@@ -160,7 +160,7 @@ public final class NodeReconciler {
         };
     }
 
-    private Next certificate(Instant now) {
+    private MembershipAction certificate(Instant now) {
         if (!keys.validity().includes(now)) {
             // No manager accepts it, whether it has expired or comes from a clock that was ahead.
             return keys.canIssue() ? Step.ISSUE_CERTIFICATE : Wait.TOKEN;

@@ -22,7 +22,7 @@ public record Cluster(
         Id<Cluster> id,
         Meta meta,
         ClusterSpec spec,
-        Authority authority,
+        RootCa authority,
         Addressing addressing,
         Optional<String> unlockKey,
         SwarmBackupState backups,
@@ -40,7 +40,7 @@ public record Cluster(
             Id<Cluster> id,
             Meta meta,
             ClusterSpec spec,
-            Authority authority,
+            RootCa authority,
             Addressing addressing,
             Optional<String> unlockKey) {
         this(id, meta, spec, authority, addressing, unlockKey, SwarmBackupState.NONE, List.of());
@@ -64,13 +64,13 @@ public record Cluster(
         return new Cluster(id, meta, next, authority, addressing, unlockKey, backups, movingAddresses);
     }
 
-    public Cluster reauthorised(Authority next) {
+    public Cluster reauthorised(RootCa next) {
         return new Cluster(id, meta, spec, next, addressing, unlockKey, backups, movingAddresses);
     }
 
     /// Ends the change to the next root, and forgets the external CAs of the former one.
     public Cluster rotated() {
-        Authority next = authority.rotated();
+        RootCa next = authority.rotated();
         List<ExternalCa> kept = spec.caConfig().externalCas().stream()
                 .filter(external -> external.caCert().equals(next.caCertificate()))
                 .toList();
@@ -91,7 +91,7 @@ public record Cluster(
     /// @param tlsInfo the TLS details of this root certificate
     /// @param rotation the change to another root certificate; empty if none is in progress
     /// @param generationKey PEM of a certificate and key that sign the log's generations if `caKey` is empty
-    public record Authority(
+    public record RootCa(
             String caCertificate,
             String caKey,
             JoinTokens joinTokens,
@@ -102,18 +102,18 @@ public record Cluster(
         /// Starts a change to another root certificate, which signs all new certificates from now on.
         /// Cancels an
         /// earlier change. A change to the present root only gives its key to the swarm, or takes it away.
-        public Authority rotating(Rotation next) {
+        public RootCa rotating(Rotation next) {
             boolean isBack = next.caCertificate().equals(caCertificate);
             return isBack
-                    ? new Authority(
+                    ? new RootCa(
                             caCertificate, next.caKey(), joinTokens, tlsInfo, Optional.empty(), next.generationKey())
-                    : new Authority(caCertificate, caKey, joinTokens, tlsInfo, Optional.of(next), generationKey);
+                    : new RootCa(caCertificate, caKey, joinTokens, tlsInfo, Optional.of(next), generationKey);
         }
 
         /// Ends the change, after every node has received a certificate signed by the next root.
-        public Authority rotated() {
+        public RootCa rotated() {
             Rotation next = rotation.orElseThrow(() -> new IllegalStateException("no rotation is under way"));
-            return new Authority(
+            return new RootCa(
                     next.caCertificate(),
                     next.caKey(),
                     next.joinTokens(),
@@ -122,8 +122,8 @@ public record Cluster(
                     next.generationKey());
         }
 
-        public Authority admittingWith(JoinTokens tokens) {
-            return new Authority(caCertificate, caKey, tokens, tlsInfo, rotation, generationKey);
+        public RootCa admittingWith(JoinTokens tokens) {
+            return new RootCa(caCertificate, caKey, tokens, tlsInfo, rotation, generationKey);
         }
 
         /// PEM of the root that signs new certificates.
@@ -213,7 +213,8 @@ public record Cluster(
                     name, next, orchestration, raft, dispatcher, caConfig, taskDefaults, encryptionConfig);
         }
 
-        /// The names of the [HostWishes] that services may use; empty unless an administrator has allowed some.
+        /// The names of the [ServiceHostOptions] that services may use; empty unless an administrator has
+        /// allowed some.
         public NavigableSet<String> allowed() {
             return allowed(labels);
         }

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /// A server outside the swarm that signs the nodes' certificates.
 ///
-/// @param caCert PEM of the root with which it signs; in the state, the same text as in [Cluster.Authority]
+/// @param caCert PEM of the root with which it signs; in the state, the same text as in [Cluster.RootCa]
 @JsonInclude(Include.NON_EMPTY)
 public record ExternalCa(
         String protocol,

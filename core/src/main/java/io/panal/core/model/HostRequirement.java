@@ -17,7 +17,7 @@ public sealed interface HostRequirement {
     record Device(String path) implements HostRequirement {}
 
     /// GPUs or other devices that a CDI file must describe.
-    record VendorDevices(HostWishes.DeviceRequest request) implements HostRequirement {}
+    record VendorDevices(ServiceHostOptions.DeviceRequest request) implements HostRequirement {}
 
     /// The `--config-only` network from which a node creates a macvlan or ipvlan network.
     record ConfigNetwork(String name) implements HostRequirement {}

@@ -26,7 +26,7 @@ import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.core.model.ServiceExtensions.Schedule;
 import io.panal.core.model.VolumeSettings.Method;
 import io.panal.core.model.VolumeSettings.Move;
-import io.panal.core.model.VolumeSettings.Takeover;
+import io.panal.core.model.VolumeSettings.FailoverMode;
 import io.panal.core.model.VolumeSettings.Writers;
 import io.panal.core.schedule.Cron;
 import io.panal.core.setting.Access;
@@ -174,7 +174,7 @@ public interface Label {
             .openedAs(Access.VOLUME_LABEL);
     /// With `auto`, the standby [takes over](standby.md#failover) by itself when the volume's node is lost. The
     /// services that mount the volume are then fenced.
-    Setting<Takeover> VOLUME_TAKEOVER = label("volume.takeover", oneOf(Takeover.values()), VOLUME)
+    Setting<FailoverMode> VOLUME_TAKEOVER = label("volume.takeover", oneOf(FailoverMode.values()), VOLUME)
             .orElse("manual")
             .visible()
             .needs(VOLUME_STANDBY)
@@ -251,7 +251,7 @@ public interface Label {
             .openedAs(Access.OWN_LIFECYCLE);
     /// Settings of `docker run` that services lack, with the names of the API's `HostConfig`.
     /// `panal stack deploy` writes it from keys such as `shm_size` and `devices`.
-    Setting<HostWishes> HOST = label("host", json(HostWishes.class, "{\"ShmSize\":67108864}"), SERVICE)
+    Setting<ServiceHostOptions> HOST = label("host", json(ServiceHostOptions.class, "{\"ShmSize\":67108864}"), SERVICE)
             .openedAs(Access.LISTED_FIELDS);
     /// With `true`, an administrator accepts what the stack's deployers gain through this
     /// [privileged service](roles.md#privileged-services), and that it

@@ -22,7 +22,7 @@ public record Network(
         NetworkSpec spec,
         Optional<Allocation> allocation,
         @JsonInclude(Include.NON_DEFAULT) boolean departing,
-        Optional<Sealing> sealing)
+        Optional<KeyRing> sealing)
         implements Stored<Network> {
     /// Docker's option for encryption. Its value does not matter: the network is encrypted even with
     /// `encrypted=false`.
@@ -41,7 +41,7 @@ public record Network(
         return new Network(id, meta, spec, allocation, true, sealing);
     }
 
-    public Network sealedWith(Sealing keys) {
+    public Network sealedWith(KeyRing keys) {
         return new Network(id, meta, spec, allocation, departing, Optional.of(keys));
     }
 
@@ -159,10 +159,10 @@ public record Network(
     /// next one. Nodes encrypt with the present key and can decrypt with all of them.
     ///
     /// @param since when the present key came into use
-    public record Sealing(List<Key> keys, Instant since) {
+    public record KeyRing(List<Key> keys, Instant since) {
         private static final int KEPT = 3;
 
-        public Sealing {
+        public KeyRing {
             keys = List.copyOf(keys);
             if (keys.size() < 2) {
                 throw new IllegalArgumentException("an encrypted network has the present key and the next");
@@ -170,17 +170,17 @@ public record Network(
         }
 
         /// @param present the present key in base 64, like `next`
-        public static Sealing begun(String present, String next, Instant now) {
-            return new Sealing(List.of(new Key(1, present), new Key(2, next)), now);
+        public static KeyRing begun(String present, String next, Instant now) {
+            return new KeyRing(List.of(new Key(1, present), new Key(2, next)), now);
         }
 
         /// The next key becomes the present one.
         ///
         /// @param next the new next key, in base 64
-        public Sealing rotated(String next, Instant now) {
+        public KeyRing rotated(String next, Instant now) {
             List<Key> rotated = new ArrayList<>(keys);
             rotated.add(new Key(keys.getLast().generation() + 1, next));
-            return new Sealing(rotated.subList(Math.max(0, rotated.size() - KEPT), rotated.size()), now);
+            return new KeyRing(rotated.subList(Math.max(0, rotated.size() - KEPT), rotated.size()), now);
         }
 
         public Key present() {

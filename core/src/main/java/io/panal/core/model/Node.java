@@ -65,7 +65,7 @@ public record Node(
     }
 
     /// Adds what the node reported when it joined.
-    public Node arrived(Arrival arrival) {
+    public Node arrived(JoinInfo arrival) {
         NodeSpec desired = new NodeSpec(spec.name(), spec.labels(), spec.role(), arrival.availability());
         String addr = arrival.address().isEmpty() ? status.addr() : arrival.address();
         Status known = new Status(status.state(), status.message(), addr, status.reason());
@@ -278,12 +278,12 @@ public record Node(
     /// @param address the address at which other nodes reach it; if empty, the leader uses the connection's
     ///     address
     /// @param udpPorts the ports that programs of its host use; only the managers know the swarm's data path port
-    public record Arrival(Description description, Availability availability, String address, List<UsedPort> udpPorts) {
-        public Arrival {
+    public record JoinInfo(Description description, Availability availability, String address, List<UsedPort> udpPorts) {
+        public JoinInfo {
             udpPorts = List.copyOf(udpPorts);
         }
 
-        public Arrival(Description description, Availability availability, String address) {
+        public JoinInfo(Description description, Availability availability, String address) {
             this(description, availability, address, List.of());
         }
     }

@@ -25,11 +25,11 @@ import java.util.stream.Stream;
 ///
 /// @param dependsOn services, by full name, that must reach a condition before a task starts
 /// @param schedule when a job runs again; empty for a job that runs once
-/// @param host access of the container to its host; [HostWishes#NONE] for the normal isolation
+/// @param host access of the container to its host; [ServiceHostOptions#NONE] for the normal isolation
 public record ServiceExtensions(
-        Map<String, Dependency> dependsOn, Hooks hooks, Optional<Schedule> schedule, HostWishes host) {
+        Map<String, Dependency> dependsOn, Hooks hooks, Optional<Schedule> schedule, ServiceHostOptions host) {
     public static final ServiceExtensions NONE =
-            new ServiceExtensions(Map.of(), Hooks.NONE, Optional.empty(), HostWishes.NONE);
+            new ServiceExtensions(Map.of(), Hooks.NONE, Optional.empty(), ServiceHostOptions.NONE);
 
     public ServiceExtensions {
         dependsOn = dependsOn.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(dependsOn));
@@ -41,7 +41,7 @@ public record ServiceExtensions(
                 settings.find(Label.DEPENDS_ON).map(Dependencies::services).orElse(Map.of()),
                 settings.find(Label.PRE_STOP).map(hooks::endingWith).orElse(hooks),
                 settings.find(Label.SCHEDULE),
-                settings.find(Label.HOST).orElse(HostWishes.NONE));
+                settings.find(Label.HOST).orElse(ServiceHostOptions.NONE));
     }
 
     /// What each task of the service is to know of it.
@@ -60,7 +60,7 @@ public record ServiceExtensions(
             labels.put(Label.HOOKS.key(), text(hooks));
         }
         schedule.ifPresent(desired -> labels.put(Label.SCHEDULE.key(), text(desired)));
-        if (!host.equals(HostWishes.NONE)) {
+        if (!host.equals(ServiceHostOptions.NONE)) {
             labels.put(Label.HOST.key(), text(host));
         }
         return Collections.unmodifiableMap(labels);

@@ -18,7 +18,7 @@ public sealed interface StackRecord {
     ///     was too large
     /// @param refused the services whose last request was refused
     record StackRelease(
-            int number, Origin origin, Map<String, Id<Revision>> services, List<String> refused, Judgement judgement)
+            int number, Origin origin, Map<String, Id<Revision>> services, List<String> refused, Outcome judgement)
             implements StackRecord {
         public StackRelease {
             services = Collections.unmodifiableMap(new TreeMap<>(services));
@@ -27,11 +27,11 @@ public sealed interface StackRecord {
 
         /// Clients do not say which request is their last, so each one opens the verdict again.
         public StackRelease continued(Map<String, Id<Revision>> next, List<String> nextRefused) {
-            Judgement kept = judgement.verdict() == Verdict.ROLLED_BACK ? judgement : Judgement.PENDING;
+            Outcome kept = judgement.verdict() == Verdict.ROLLED_BACK ? judgement : Outcome.PENDING;
             return new StackRelease(number, origin, next, nextRefused, kept);
         }
 
-        public StackRelease withJudgement(Judgement next) {
+        public StackRelease withJudgement(Outcome next) {
             return new StackRelease(number, origin, services, refused, next);
         }
 
@@ -68,15 +68,15 @@ public sealed interface StackRecord {
 
     /// @param service the name of the service that is to blame; empty if none is
     /// @param isOpen whether the leader still watches the release
-    record Judgement(Verdict verdict, String service, String cause, boolean isOpen) {
-        public static final Judgement PENDING = new Judgement(Verdict.DEPLOYING, "", "", true);
+    record Outcome(Verdict verdict, String service, String cause, boolean isOpen) {
+        public static final Outcome PENDING = new Outcome(Verdict.DEPLOYING, "", "", true);
 
-        public Judgement {
+        public Outcome {
             cause = Printable.line(cause, 500);
         }
 
-        public Judgement closed() {
-            return new Judgement(verdict == Verdict.DEPLOYING ? Verdict.SUPERSEDED : verdict, service, cause, false);
+        public Outcome closed() {
+            return new Outcome(verdict == Verdict.DEPLOYING ? Verdict.SUPERSEDED : verdict, service, cause, false);
         }
     }
 

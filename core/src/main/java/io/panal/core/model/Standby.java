@@ -78,7 +78,7 @@ public record Standby(
     /// @param from that node's host name
     /// @param loss the time from the copy to the last possible write; empty if release 0.3.0 has failed over
     @Since("0.3.0")
-    public record Takeover(
+    public record Failover(
             Instant at, Instant copiedAt, String from, String to, boolean isAutomatic, Optional<Duration> loss) {
         public boolean isLossless() {
             return loss.filter(Duration::isZero).isPresent();

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public record Standbys(
         Optional<Standby> current,
         List<Standby> previous,
-        Optional<Standby.Takeover> takeover,
+        Optional<Standby.Failover> takeover,
         Optional<Instant> lastWriteAt,
         @Since("0.3.1") Optional<Failback> failback) {
     static final Standbys NONE =

@@ -22,7 +22,7 @@ public record Task(
         Origin origin,
         Optional<Id<Node>> nodeId,
         TaskState desiredState,
-        Pace pace,
+        Timing pace,
         TaskStatus status,
         List<Attachment> networksAttachments)
         implements Stored<Task> {
@@ -41,18 +41,18 @@ public record Task(
     /// @param crashes how many tasks of the same revision in a row ended before this one, each without a stable run
     /// @param fence present if it may only run with a lease
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    public record Pace(
+    public record Timing(
             Optional<Instant> startAfter,
             Optional<Instant> runningSince,
             List<Instant> restarts,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int crashes,
             Optional<Fence> fence) {
-        public static final Pace AT_ONCE = new Pace(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty());
+        public static final Timing AT_ONCE = new Timing(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty());
 
         /// A task that has run for this long ends its slot's crash loop.
         public static final Duration STABLE_RUN = Duration.ofMinutes(1);
 
-        public Pace {
+        public Timing {
             restarts = List.copyOf(restarts);
         }
     }
@@ -115,7 +115,7 @@ public record Task(
 
     public static Task created(Id<Task> id, Origin origin, TaskState desired, Instant now) {
         var status = TaskStatus.of(now, TaskState.NEW, "created");
-        return new Task(id, Meta.UNSTAMPED, origin, Optional.empty(), desired, Pace.AT_ONCE, status, List.of());
+        return new Task(id, Meta.UNSTAMPED, origin, Optional.empty(), desired, Timing.AT_ONCE, status, List.of());
     }
 
     /// Binds a task of a global service to its node.
@@ -127,7 +127,7 @@ public record Task(
     }
 
     public Task startingAfter(Instant when) {
-        var delayed = new Pace(Optional.of(when), pace.runningSince(), pace.restarts(), pace.crashes(), pace.fence());
+        var delayed = new Timing(Optional.of(when), pace.runningSince(), pace.restarts(), pace.crashes(), pace.fence());
         return new Task(id, meta, origin, nodeId, desiredState, delayed, status, networksAttachments);
     }
 
@@ -138,12 +138,12 @@ public record Task(
 
     /// Records when the earlier tasks that this one replaces ended, and how many of them crashed in a row.
     public Task restartedAt(List<Instant> times, int crashes) {
-        var next = new Pace(pace.startAfter(), pace.runningSince(), times, crashes, pace.fence());
+        var next = new Timing(pace.startAfter(), pace.runningSince(), times, crashes, pace.fence());
         return new Task(id, meta, origin, nodeId, desiredState, next, status, networksAttachments);
     }
 
     public Task withFence(Optional<Fence> fence) {
-        var next = new Pace(pace.startAfter(), pace.runningSince(), pace.restarts(), pace.crashes(), fence);
+        var next = new Timing(pace.startAfter(), pace.runningSince(), pace.restarts(), pace.crashes(), fence);
         return new Task(id, meta, origin, nodeId, desiredState, next, status, networksAttachments);
     }
 
@@ -195,8 +195,8 @@ public record Task(
         }
         boolean begins =
                 news.state() == TaskState.RUNNING && pace.runningSince().isEmpty();
-        Pace next = begins
-                ? new Pace(
+        Timing next = begins
+                ? new Timing(
                         pace.startAfter(), Optional.of(news.timestamp()), pace.restarts(), pace.crashes(), pace.fence())
                 : pace;
         return new Task(id, meta, origin, nodeId, desiredState, next, news, networksAttachments);

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// The part of [ServiceExtensions] that a task's node needs.
-public record TaskExtensions(Hooks hooks, HostWishes host) {
-    public static final TaskExtensions NONE = new TaskExtensions(Hooks.NONE, HostWishes.NONE);
+public record TaskExtensions(Hooks hooks, ServiceHostOptions host) {
+    public static final TaskExtensions NONE = new TaskExtensions(Hooks.NONE, ServiceHostOptions.NONE);
 
     /// The settings that an administrator must allow, because each removes some isolation between container and
     /// host.
@@ -20,7 +20,7 @@ public record TaskExtensions(Hooks hooks, HostWishes host) {
 
     public TaskExtensions {
         hooks = hooks == null ? Hooks.NONE : hooks;
-        host = host == null ? HostWishes.NONE : host;
+        host = host == null ? ServiceHostOptions.NONE : host;
     }
 
     /// Which of [#SUBJECTS] the task uses.

@@ -20,7 +20,7 @@ public record Volume(
         Meta meta,
         String name,
         Map<String, String> labels,
-        Home home,
+        Ownership home,
         Condition condition,
         Transfers transfers,
         Backups backups,
@@ -42,7 +42,7 @@ public record Volume(
     /// @param former nodes that may still have a copy of a lower epoch under the volume's name
     /// @param isRestored whether this comes from a backup of the swarm's state, so that a node may have a later
     ///   epoch
-    public record Home(
+    public record Ownership(
             Optional<Id<Node>> node,
             String hostname,
             long epoch,
@@ -52,12 +52,12 @@ public record Volume(
         /// The arrival of an epoch whose data is the copy that the owner has kept from an earlier epoch.
         public static final String FAILBACK = "failback";
 
-        public Home {
+        public Ownership {
             former = List.copyOf(former);
         }
 
         /// The next epoch. The present owner becomes a former one.
-        Home next(Optional<Node> owner, String transfer, boolean isMoved) {
+        Ownership next(Optional<Node> owner, String transfer, boolean isMoved) {
             Optional<Id<Node>> at = owner.map(Node::id);
             List<PreviousOwner> all = Stream.concat(
                             former.stream()
@@ -65,7 +65,7 @@ public record Volume(
                             node.stream().map(holder -> new PreviousOwner(holder, isMoved)))
                     .filter(holder -> !at.equals(Optional.of(holder.node())))
                     .toList();
-            return new Home(at, owner.map(Node::hostname).orElse(""), epoch + 1, transfer, all, false);
+            return new Ownership(at, owner.map(Node::hostname).orElse(""), epoch + 1, transfer, all, false);
         }
     }
 
@@ -122,11 +122,11 @@ public record Volume(
     public record Transfer(
             String id,
             Id<Node> target,
-            Optional<Backup> backup,
+            Optional<RestoreSource> backup,
             Phase phase,
             Progress progress,
             Optional<Handover> handover) {
-        public static Transfer begun(String id, Id<Node> target, Optional<Backup> backup) {
+        public static Transfer begun(String id, Id<Node> target, Optional<RestoreSource> backup) {
             return new Transfer(id, target, backup, Phase.COPYING, Progress.NONE, Optional.empty());
         }
 
@@ -170,9 +170,9 @@ public record Volume(
     /// @param snapshot its id; empty for a copy
     /// @param isAlone whether the user has accepted that the service's other volumes stay as they are
     /// @param together all volumes of a restore that has several transfers; otherwise empty
-    public record Backup(
+    public record RestoreSource(
             Optional<Id<Secret>> repository, String volume, String snapshot, boolean isAlone, List<String> together) {
-        public Backup {
+        public RestoreSource {
             together = List.copyOf(together);
         }
     }
@@ -351,7 +351,7 @@ public record Volume(
                 Meta.UNSTAMPED,
                 name,
                 labels,
-                new Home(Optional.empty(), "", 0, "", List.of(), false),
+                new Ownership(Optional.empty(), "", 0, "", List.of(), false),
                 new Condition(State.EXPECTED, 0, ""),
                 new Transfers(Optional.empty(), Optional.empty(), Optional.empty()),
                 Backups.NONE,
@@ -434,7 +434,7 @@ public record Volume(
     /// The copy of the present transfer becomes the volume.
     public Volume handedOver(Node target, Instant now) {
         Transfer done = transfer().orElseThrow();
-        Home next = home.next(Optional.of(target), done.id(), done.backup().isEmpty());
+        Ownership next = home.next(Optional.of(target), done.id(), done.backup().isEmpty());
         return at(next, condition.sizeBytes())
                 .withStandbys(standbys().following(next.node(), done.backup().isEmpty()))
                 .transferEnded("", now);
@@ -446,7 +446,7 @@ public record Volume(
     /// @param loss the time from the copy to the last possible write
     public Volume takenOver(Node target, String request, Duration loss, Instant now) {
         Standby used = standby().orElseThrow();
-        var takeover = new Standby.Takeover(
+        var takeover = new Standby.Failover(
                 now,
                 used.copy().orElseThrow().at(),
                 home.hostname(),
@@ -470,7 +470,7 @@ public record Volume(
     /// Ends a handover: the standby has all writes, and becomes the volume.
     public Volume movedToStandby(Node target, Instant now) {
         Standby used = standby().orElseThrow();
-        Home next = home.next(Optional.of(target), used.id(), true);
+        Ownership next = home.next(Optional.of(target), used.id(), true);
         return at(next, condition.sizeBytes())
                 .withStandbys(standbys().without(used::equals).following(next.node(), true))
                 .transferEnded("", now);
@@ -478,7 +478,7 @@ public record Volume(
 
     /// Undoes a failover: the copy that the previous owner has kept becomes the volume again.
     public Volume failedBack(Node target, String transfer, Instant now) {
-        return at(home.next(Optional.of(target), Home.FAILBACK, false), condition.sizeBytes())
+        return at(home.next(Optional.of(target), Ownership.FAILBACK, false), condition.sizeBytes())
                 .transferEnded(new Outcome(transfer, now, "", target.id().value()));
     }
 
@@ -495,7 +495,7 @@ public record Volume(
         return withStandbys(standbys().withLastWriteAt(next));
     }
 
-    private Volume at(Home next, long sizeBytes) {
+    private Volume at(Ownership next, long sizeBytes) {
         return withHome(next)
                 .withCondition(new Condition(State.EXPECTED, sizeBytes, ""))
                 .withStandbys(standbys().following(next.node(), false));
@@ -505,12 +505,12 @@ public record Volume(
     public Volume caughtUp(long epoch) {
         long latest = Math.max(epoch, home.epoch());
         return withHome(
-                new Home(home.node(), home.hostname(), latest, home.arrival(), home.former(), home.isRestored()));
+                new Ownership(home.node(), home.hostname(), latest, home.arrival(), home.former(), home.isRestored()));
     }
 
     /// The swarm's state was restored from a backup, and the volume may have changed its node since.
     public Volume restored() {
-        return withHome(new Home(home.node(), home.hostname(), home.epoch(), home.arrival(), home.former(), true));
+        return withHome(new Ownership(home.node(), home.hostname(), home.epoch(), home.arrival(), home.former(), true));
     }
 
     /// After [#restored], a node has the copy of a later epoch. The present owner keeps its own under another name.
@@ -525,10 +525,10 @@ public record Volume(
         List<PreviousOwner> rest = home.former().stream()
                 .filter(owner -> !owner.node().equals(node))
                 .toList();
-        return withHome(new Home(home.node(), home.hostname(), home.epoch(), home.arrival(), rest, home.isRestored()));
+        return withHome(new Ownership(home.node(), home.hostname(), home.epoch(), home.arrival(), rest, home.isRestored()));
     }
 
-    private Volume withHome(Home next) {
+    private Volume withHome(Ownership next) {
         return new Volume(id, meta, name, labels, next, condition, transfers, backups, addresses);
     }
 

@@ -44,7 +44,7 @@ public record VolumeSettings(Settings settings) {
     }
 
     /// Who lets a standby take over.
-    public enum Takeover {
+    public enum FailoverMode {
         MANUAL,
         AUTO
     }
@@ -98,7 +98,7 @@ public record VolumeSettings(Settings settings) {
     }
 
     public boolean takesOverByItself() {
-        return standbyInterval().isPresent() && settings.value(Label.VOLUME_TAKEOVER) == Takeover.AUTO;
+        return standbyInterval().isPresent() && settings.value(Label.VOLUME_TAKEOVER) == FailoverMode.AUTO;
     }
 
     /// The name of the secret with restic's settings.

@@ -70,7 +70,7 @@ public record CertificatePlan(
 
         /// Whether the swarm has made it while the leader's clock was ahead.
         private boolean isNotYetValid(Instant now) {
-            return source instanceof CertificateSource.Local
+            return source instanceof CertificateSource.PrivateCa
                     && issued().filter(issued -> issued.end()
                                     .minus(LOCAL_VALIDITY)
                                     .minus(BACKDATING)

@@ -9,21 +9,21 @@ import io.panal.core.store.View;
 /// Where the certificate of a host name comes from.
 public sealed interface CertificateSource {
     /// The user's own certificate.
-    record Own(Secret secret) implements CertificateSource {}
+    record UserSupplied(Secret secret) implements CertificateSource {}
 
     /// The swarm's authority for private names.
-    record Local() implements CertificateSource {}
+    record PrivateCa() implements CertificateSource {}
 
     record Acme(String directory) implements CertificateSource {}
 
     /// @param reason says what to do
     record None(String reason) implements CertificateSource {}
 
-    /// The source as a [Certificate] stores it.
+    /// The source as a `Certificate` stores it.
     default String key() {
         return switch (this) {
-            case Own(Secret secret) -> "secret " + secret.id();
-            case Local _ -> "swarm";
+            case UserSupplied(Secret secret) -> "secret " + secret.id();
+            case PrivateCa _ -> "swarm";
             case Acme(String directory) -> directory;
             case None _ -> "";
         };
@@ -31,7 +31,7 @@ public sealed interface CertificateSource {
 
     static CertificateSource of(String host, HttpsSettings settings) {
         if (Route.isPrivate(host)) {
-            return new Local();
+            return new PrivateCa();
         }
         if (host.startsWith("*.") && settings.dnsSecrets().isEmpty()) {
             return new None(
@@ -49,7 +49,7 @@ public sealed interface CertificateSource {
 
     static CertificateSource ofSecret(String name, View view) {
         return view.secretNamed(name)
-                .<CertificateSource>map(Own::new)
+                .<CertificateSource>map(UserSupplied::new)
                 .orElseGet(() -> new None("secret %s does not exist".formatted(name)));
     }
 }

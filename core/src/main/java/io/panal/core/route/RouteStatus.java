@@ -118,7 +118,7 @@ public record RouteStatus(
                 ready,
                 issued.map(Certificate.Issued::issuer).orElse(""),
                 issued.map(Certificate.Issued::end),
-                job.source() instanceof CertificateSource.Own,
+                job.source() instanceof CertificateSource.UserSupplied,
                 job.source() instanceof CertificateSource.None(String reason)
                         ? reason
                         : failure.map(last -> "%s (next attempt at %s)"

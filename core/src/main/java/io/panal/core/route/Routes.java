@@ -174,7 +174,7 @@ public final class Routes {
                 .toList();
     }
 
-    /// The secret that one of [Settings#SERVICE_SECRETS] names.
+    /// The secret that one of `Settings.SERVICE_SECRETS` names.
     public static Optional<Secret> secret(Setting<String> label, ServiceSpec spec, View view) {
         return spec.settings().find(label).flatMap(name -> view.secretOfLabel(name, spec.labels()));
     }

@@ -145,9 +145,9 @@ final class TraefikRoutes {
                                     + Label.HTTPS_CERTIFICATE);
         } else if (hadPlainHttp && spec.settings().find(Label.HTTPS_CERTIFICATE).isEmpty()) {
             String remedy = switch (CertificateSource.of(route.host(), resolver.settings())) {
-                case CertificateSource.Local _ -> "clients must trust the swarm's CA";
+                case CertificateSource.PrivateCa _ -> "clients must trust the swarm's CA";
                 case CertificateSource.None(String reason) -> reason;
-                case CertificateSource.Acme _, CertificateSource.Own _ -> "the CA must be able to validate the name";
+                case CertificateSource.Acme _, CertificateSource.UserSupplied _ -> "the CA must be able to validate the name";
             };
             warnings.add(
                     "its router allows plain HTTP, but Panal redirects to HTTPS and needs a certificate: " + remedy);

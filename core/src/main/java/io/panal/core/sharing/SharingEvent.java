@@ -9,9 +9,9 @@ public sealed interface SharingEvent {
     View view();
 
     /// @param session the node's session with this leader
-    record Said(Id<Node> node, String session, NodeWord word, View view) implements SharingEvent {}
+    record MessageReceived(Id<Node> node, String session, NodeImageMessage word, View view) implements SharingEvent {}
 
-    record Left(Id<Node> node, String session, View view) implements SharingEvent {}
+    record SessionClosed(Id<Node> node, String session, View view) implements SharingEvent {}
 
     /// The requested time has come.
     record Woken(View view) implements SharingEvent {}

@@ -1,4 +1,5 @@
-/// Decides from which node or registry each node of the swarm fetches the pieces of an image. Start at [Sharing].
+/// Decides from which node or registry each node of the swarm fetches the pieces of an image. Start at
+/// [ImageDistribution].
 ///
 /// **Invariant:** nodes only get sources for images of their own tasks. Nothing here is stored: a new leader asks
 /// the nodes again.

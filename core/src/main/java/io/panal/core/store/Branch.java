@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// A node of the tree in a [Sorted]. All its children have the same height. Its arrays never change.
+/// A node of the tree in a [PersistentSortedSet]. All its children have the same height. Its arrays never change.
 ///
 /// @param elements in a leaf, all its elements; otherwise the first element of each child
 /// @param numbers the sort numbers of `elements`

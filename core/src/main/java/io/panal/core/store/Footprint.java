@@ -5,7 +5,7 @@ package io.panal.core.store;
 /// @param requestedBytes the heap that follows from what users have asked for: specs, tasks, secrets and configs
 /// @param retainedBytes the heap of what the swarm keeps beside that: previous specs, revisions and volumes
 /// @param historyBytes the heap of a stack's recorded releases
-/// @param values the [HeapSize#values] of specs, and the distinct placeholders of templates
+/// @param values the `HeapSize.values` of specs, and the distinct placeholders of templates
 /// @param templateBytes what templates become for all tasks of services with a fixed number of tasks
 /// @param templateBytesPerNode the same for global services, on each node
 public record Footprint(

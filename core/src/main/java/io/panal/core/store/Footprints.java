@@ -30,7 +30,7 @@ import java.util.Set;
 /// An object is measured when it changes, so that an admission reads sums and never measures other objects. A
 /// deployer's objects also count for their copies on a node, because that node may be the manager itself.
 public final class Footprints {
-    static final Footprints NONE = new Footprints(Keyed.empty(), Keyed.empty(), Footprint.NONE);
+    static final Footprints NONE = new Footprints(PersistentStringMap.empty(), PersistentStringMap.empty(), Footprint.NONE);
 
     /// The kinds that count. The size of each depends only on the kinds before it; tasks count with their service.
     private static final List<Kind<?>> KINDS =
@@ -52,8 +52,8 @@ public final class Footprints {
     /// The least that the name of a spec's image counts for, together with its copy in a label.
     private static final int IMAGE_NAMES_BYTES = 400;
 
-    private final Keyed<Entry> byObject;
-    private final Keyed<Footprint> byStack;
+    private final PersistentStringMap<Entry> byObject;
+    private final PersistentStringMap<Footprint> byStack;
     private final Footprint total;
 
     private sealed interface Entry {
@@ -84,7 +84,7 @@ public final class Footprints {
         }
     }
 
-    private Footprints(Keyed<Entry> byObject, Keyed<Footprint> byStack, Footprint total) {
+    private Footprints(PersistentStringMap<Entry> byObject, PersistentStringMap<Footprint> byStack, Footprint total) {
         this.byObject = byObject;
         this.byStack = byStack;
         this.total = total;

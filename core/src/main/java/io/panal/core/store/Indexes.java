@@ -75,8 +75,8 @@ final class Indexes {
     static final String ENLISTED = "enlisted";
 
     /// Keeps the tasks of a slot next to each other.
-    private static final Sorted.Order<Task> BY_PLACE =
-            new Sorted.Order<>(task -> (long) task.origin().slot(), Indexes::byPlace);
+    private static final PersistentSortedSet.Order<Task> BY_PLACE =
+            new PersistentSortedSet.Order<>(task -> (long) task.origin().slot(), Indexes::byPlace);
 
     private Indexes() {}
 
@@ -212,8 +212,8 @@ final class Indexes {
     /// The position of a slot's tasks in the index.
     ///
     /// @param node the node's id for a global service; empty for all others
-    static Sorted.Place<Task> place(int slot, String node) {
-        return new Sorted.Place<>(
+    static PersistentSortedSet.KeyRange<Task> place(int slot, String node) {
+        return new PersistentSortedSet.KeyRange<>(
                 slot, slot, task -> task.isGlobal() ? boundTo(task).compareTo(node) : 0);
     }
 

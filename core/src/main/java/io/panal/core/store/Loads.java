@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The load of each node: how many tasks of which services it has, and what they reserve. Immutable.
-public final class Loads implements Derived<Loads> {
+public final class Loads implements DerivedIndex<Loads> {
     /// The tasks of a service on a node.
     ///
     /// @param tasks the number of tasks that should run and have not ended
@@ -23,29 +23,29 @@ public final class Loads implements Derived<Loads> {
     ///
     /// @param tasks the number of tasks created from it, including ended ones
     /// @param isThere whether the state contains the revision; a batch may delete it before its last task
-    private record Use(Reservation reserved, int tasks, boolean isThere) {
-        static final Use NONE = new Use(Reservation.NOTHING, 0, false);
+    private record RevisionUsage(Reservation reserved, int tasks, boolean isThere) {
+        static final RevisionUsage NONE = new RevisionUsage(Reservation.NOTHING, 0, false);
 
-        Use moved(int more) {
-            return new Use(reserved, tasks + more, isThere);
+        RevisionUsage moved(int more) {
+            return new RevisionUsage(reserved, tasks + more, isThere);
         }
 
         /// While the revision has tasks, the reservation stays the same, so that tasks release exactly what they
         /// reserved.
-        Use known(Revision revision) {
-            return new Use(tasks == 0 ? Reservation.of(revision) : reserved, tasks, true);
+        RevisionUsage known(Revision revision) {
+            return new RevisionUsage(tasks == 0 ? Reservation.of(revision) : reserved, tasks, true);
         }
 
-        Use gone() {
-            return new Use(reserved, tasks, false);
+        RevisionUsage gone() {
+            return new RevisionUsage(reserved, tasks, false);
         }
     }
 
     /// A task's share in its node's load.
-    private record Part(Id<Node> node, boolean isDesired) {
-        static Optional<Part> of(Task task) {
+    private record Contribution(Id<Node> node, boolean isDesired) {
+        static Optional<Contribution> of(Task task) {
             return task.isAssigned() && !task.isEnded()
-                    ? task.nodeId().map(node -> new Part(node, task.isDesired()))
+                    ? task.nodeId().map(node -> new Contribution(node, task.isDesired()))
                     : Optional.empty();
         }
 
@@ -55,30 +55,30 @@ public final class Loads implements Derived<Loads> {
     }
 
     private static final int NUMBERED = 9;
-    private static final Sorted.Order<Load> BY_TASKS = new Sorted.Order<>(
+    private static final PersistentSortedSet.Order<Load> BY_TASKS = new PersistentSortedSet.Order<>(
             load -> (long) load.tasks() << Integer.SIZE
-                    | Sorted.number(load.node().value(), 4),
+                    | PersistentSortedSet.number(load.node().value(), 4),
             (one, other) -> one.tasks() != other.tasks()
                     ? Integer.compare(one.tasks(), other.tasks())
                     : one.node().compareTo(other.node()));
-    private static final Sorted.Order<Share> SHARES = new Sorted.Order<>(
-            share -> Sorted.number(share.node().value(), NUMBERED),
+    private static final PersistentSortedSet.Order<Share> SHARES = new PersistentSortedSet.Order<>(
+            share -> PersistentSortedSet.number(share.node().value(), NUMBERED),
             (one, other) -> one.node().compareTo(other.node()));
 
-    private static final Sorted<Share> NO_SHARES = Sorted.by(SHARES);
+    private static final PersistentSortedSet<Share> NO_SHARES = PersistentSortedSet.by(SHARES);
 
-    static final Loads NONE = new Loads(Keyed.empty(), Keyed.empty(), Sorted.by(BY_TASKS), Keyed.empty());
+    static final Loads NONE = new Loads(PersistentStringMap.empty(), PersistentStringMap.empty(), PersistentSortedSet.by(BY_TASKS), PersistentStringMap.empty());
 
     /// The uses, by revision.
-    private final Keyed<Use> uses;
+    private final PersistentStringMap<RevisionUsage> uses;
     /// Only nodes that have tasks.
-    private final Keyed<Load> nodes;
+    private final PersistentStringMap<Load> nodes;
     /// Only nodes that the state contains.
-    private final Sorted<Load> ranking;
+    private final PersistentSortedSet<Load> ranking;
     /// The shares, by service.
-    private final Keyed<Sorted<Share>> shares;
+    private final PersistentStringMap<PersistentSortedSet<Share>> shares;
 
-    private Loads(Keyed<Use> uses, Keyed<Load> nodes, Sorted<Load> ranking, Keyed<Sorted<Share>> shares) {
+    private Loads(PersistentStringMap<RevisionUsage> uses, PersistentStringMap<Load> nodes, PersistentSortedSet<Load> ranking, PersistentStringMap<PersistentSortedSet<Share>> shares) {
         this.uses = uses;
         this.nodes = nodes;
         this.ranking = ranking;
@@ -104,11 +104,11 @@ public final class Loads implements Derived<Loads> {
         return tasksOn(node, sharesOf(service));
     }
 
-    private static int tasksOn(Id<Node> node, Sorted<Share> shares) {
+    private static int tasksOn(Id<Node> node, PersistentSortedSet<Share> shares) {
         return shares.find(SHARES.of(new Share(node, 0))).map(Share::tasks).orElse(0);
     }
 
-    private Sorted<Share> sharesOf(Id<Service> service) {
+    private PersistentSortedSet<Share> sharesOf(Id<Service> service) {
         return shares.find(service.value()).orElse(NO_SHARES);
     }
 
@@ -117,14 +117,14 @@ public final class Loads implements Derived<Loads> {
         return useOf(revision).tasks() > 0;
     }
 
-    private Use useOf(Id<Revision> revision) {
-        return uses.find(revision.value()).orElse(Use.NONE);
+    private RevisionUsage useOf(Id<Revision> revision) {
+        return uses.find(revision.value()).orElse(RevisionUsage.NONE);
     }
 
     @Override
-    public <T extends Stored<T>> Loads after(List<Move<T>> moves) {
+    public <T extends Stored<T>> Loads after(List<ObjectChange<T>> moves) {
         var next = new Changes();
-        for (Move<T> move : moves) {
+        for (ObjectChange<T> move : moves) {
             switch (move.object()) {
                 case Task task ->
                     next.task(
@@ -147,24 +147,24 @@ public final class Loads implements Derived<Loads> {
 
     /// Sums up changes, so that each node and service is stored once for all of its tasks.
     private final class Changes {
-        private final Map<String, Use> used = new LinkedHashMap<>();
+        private final Map<String, RevisionUsage> used = new LinkedHashMap<>();
         private final Map<String, Load> loaded = new LinkedHashMap<>();
-        private final Sorted.Editor<Load> listed = ranking.edit();
+        private final PersistentSortedSet.Editor<Load> listed = ranking.edit();
         /// By service: how many more tasks each node has.
-        private final Map<String, Growth> shared = new LinkedHashMap<>();
+        private final Map<String, TaskDeltas> shared = new LinkedHashMap<>();
 
-        private record Growth(Id<Service> service, Map<Id<Node>, Integer> tasks) {}
+        private record TaskDeltas(Id<Service> service, Map<Id<Node>, Integer> tasks) {}
 
         void task(Task task, Optional<Task> previous, Optional<Task> next) {
-            Optional<Part> was = previous.flatMap(Part::of);
-            Optional<Part> is = next.flatMap(Part::of);
+            Optional<Contribution> was = previous.flatMap(Contribution::of);
+            Optional<Contribution> is = next.flatMap(Contribution::of);
             int more = (next.isPresent() ? 1 : 0) - (previous.isPresent() ? 1 : 0);
             boolean isMoved = !was.equals(is);
             if (!isMoved && more == 0) {
                 return;
             }
             Id<Revision> revision = task.origin().revision();
-            Use use = used.computeIfAbsent(revision.value(), _ -> useOf(revision));
+            RevisionUsage use = used.computeIfAbsent(revision.value(), _ -> useOf(revision));
             used.put(revision.value(), use.moved(more));
             if (isMoved) {
                 was.ifPresent(part -> move(task.serviceId(), part, use.reserved(), -1));
@@ -173,12 +173,12 @@ public final class Loads implements Derived<Loads> {
         }
 
         /// @param more 1 if a task is added, -1 if one is removed
-        private void move(Id<Service> service, Part part, Reservation reserved, int more) {
+        private void move(Id<Service> service, Contribution part, Reservation reserved, int more) {
             Load known = loaded.get(part.node().value());
             Load load = known == null ? of(part.node()) : known;
             loaded.put(part.node().value(), load.moved(reserved, more, more * part.desired()));
             if (part.isDesired()) {
-                shared.computeIfAbsent(service.value(), _ -> new Growth(service, new LinkedHashMap<>()))
+                shared.computeIfAbsent(service.value(), _ -> new TaskDeltas(service, new LinkedHashMap<>()))
                         .tasks()
                         .merge(part.node(), more, Integer::sum);
             }
@@ -198,9 +198,9 @@ public final class Loads implements Derived<Loads> {
                     shares.with(shared, this::grown));
         }
 
-        private Optional<Sorted<Share>> grown(Growth growth) {
-            Sorted<Share> known = sharesOf(growth.service());
-            Sorted.Editor<Share> editor = known.edit();
+        private Optional<PersistentSortedSet<Share>> grown(TaskDeltas growth) {
+            PersistentSortedSet<Share> known = sharesOf(growth.service());
+            PersistentSortedSet.Editor<Share> editor = known.edit();
             growth.tasks().forEach((node, more) -> {
                 Share next = new Share(node, more + tasksOn(node, known));
                 if (next.tasks() == 0) {
@@ -209,7 +209,7 @@ public final class Loads implements Derived<Loads> {
                     editor.put(next);
                 }
             });
-            Sorted<Share> next = editor.done();
+            PersistentSortedSet<Share> next = editor.done();
             return next.isEmpty() ? Optional.empty() : Optional.of(next);
         }
     }

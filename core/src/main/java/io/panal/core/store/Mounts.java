@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 /// The named local volumes that the services' slots mount, in both directions. Immutable.
 ///
 /// A name can be a template, so only this index can tell which slot has a volume without filling in all of them.
-public final class Mounts implements Derived<Mounts> {
-    static final Mounts NONE = new Mounts(Keyed.empty(), Keyed.empty());
+public final class Mounts implements DerivedIndex<Mounts> {
+    static final Mounts NONE = new Mounts(PersistentStringMap.empty(), PersistentStringMap.empty());
 
     /// A service's slots that mount one volume.
     ///
@@ -33,10 +33,10 @@ public final class Mounts implements Derived<Mounts> {
     /// @param firstNames the volumes of the first slot
     private record Uses(List<List<VolumeUse>> bySlot, boolean hasTemplates, Set<String> firstNames) {}
 
-    private final Keyed<Uses> byService;
-    private final Keyed<List<User>> byVolume;
+    private final PersistentStringMap<Uses> byService;
+    private final PersistentStringMap<List<User>> byVolume;
 
-    private Mounts(Keyed<Uses> byService, Keyed<List<User>> byVolume) {
+    private Mounts(PersistentStringMap<Uses> byService, PersistentStringMap<List<User>> byVolume) {
         this.byService = byService;
         this.byVolume = byVolume;
     }
@@ -78,9 +78,9 @@ public final class Mounts implements Derived<Mounts> {
     }
 
     @Override
-    public <T extends Stored<T>> Mounts after(List<Move<T>> moves) {
+    public <T extends Stored<T>> Mounts after(List<ObjectChange<T>> moves) {
         Mounts next = this;
-        for (Move<T> move : moves) {
+        for (ObjectChange<T> move : moves) {
             if (move.object() instanceof Service service
                     && !specOf(move.previous()).equals(specOf(move.next()))) {
                 List<List<VolumeUse>> uses = move.next().isEmpty() ? List.of() : VolumeUse.bySlot(service);

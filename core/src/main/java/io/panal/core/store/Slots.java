@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /// How many tasks each service has, and in which slots. Immutable.
-public final class Slots implements Derived<Slots> {
+public final class Slots implements DerivedIndex<Slots> {
     /// The tasks of one service.
     ///
     /// @param taken the slots with a task that is not to be removed; only for replicated services
     /// @param running tasks that are running, even if they should stop
     /// @param live tasks that are running or will run
-    public record Count(Numbers taken, int running, int live) {
-        static final Count NONE = new Count(Numbers.NONE, 0, 0);
+    public record Count(UsedNumbers taken, int running, int live) {
+        static final Count NONE = new Count(UsedNumbers.NONE, 0, 0);
 
         private Count moved(Optional<Task> previous, Optional<Task> next) {
             int inSlot = change(previous, next, Slots::isInSlot);
@@ -42,11 +42,11 @@ public final class Slots implements Derived<Slots> {
         }
     }
 
-    static final Slots NONE = new Slots(Keyed.empty());
+    static final Slots NONE = new Slots(PersistentStringMap.empty());
 
-    private final Keyed<Count> services;
+    private final PersistentStringMap<Count> services;
 
-    private Slots(Keyed<Count> services) {
+    private Slots(PersistentStringMap<Count> services) {
         this.services = services;
     }
 
@@ -55,9 +55,9 @@ public final class Slots implements Derived<Slots> {
     }
 
     @Override
-    public <T extends Stored<T>> Slots after(List<Move<T>> moves) {
+    public <T extends Stored<T>> Slots after(List<ObjectChange<T>> moves) {
         Map<String, Count> counts = new LinkedHashMap<>();
-        for (Move<T> move : moves) {
+        for (ObjectChange<T> move : moves) {
             if (move.object() instanceof Task task) {
                 count(
                         task.serviceId(),

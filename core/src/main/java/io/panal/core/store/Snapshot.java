@@ -107,7 +107,7 @@ public final class Snapshot {
                 .restored(
                         contents.version(),
                         contents.latest(),
-                        Removed.of(contents.removed()),
+                        RecentlyRemovedIds.of(contents.removed()),
                         DecisionHistory.EMPTY.with(contents.decisions()));
     }
 

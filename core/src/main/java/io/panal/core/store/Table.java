@@ -20,7 +20,7 @@ public final class Table<T extends Stored<T>> {
     ///
     /// @param order the order of the objects with the same key
     /// @param <T> the kind
-    record Index<T extends Stored<T>>(String name, Function<T, Collection<String>> keys, Sorted.Order<T> order) {
+    record Index<T extends Stored<T>>(String name, Function<T, Collection<String>> keys, PersistentSortedSet.Order<T> order) {
         Index(String name, Function<T, Collection<String>> keys) {
             this(name, keys, byId());
         }
@@ -30,31 +30,31 @@ public final class Table<T extends Stored<T>> {
     /// An object with more keys gets a set for them.
     private static final int SEARCHED_KEYS_MAX = 8;
 
-    private static <T extends Stored<T>> Sorted.Order<T> byId() {
-        return new Sorted.Order<>(
-                object -> Sorted.number(object.id().value(), NUMBERED),
+    private static <T extends Stored<T>> PersistentSortedSet.Order<T> byId() {
+        return new PersistentSortedSet.Order<>(
+                object -> PersistentSortedSet.number(object.id().value(), NUMBERED),
                 (one, other) -> one.id().compareTo(other.id()));
     }
 
     private final List<Index<T>> indexes;
-    private final Sorted<T> rows;
-    private final List<Keyed<Sorted<T>>> entries;
+    private final PersistentSortedSet<T> rows;
+    private final List<PersistentStringMap<PersistentSortedSet<T>>> entries;
 
-    private Table(List<Index<T>> indexes, Sorted<T> rows, List<Keyed<Sorted<T>>> entries) {
+    private Table(List<Index<T>> indexes, PersistentSortedSet<T> rows, List<PersistentStringMap<PersistentSortedSet<T>>> entries) {
         this.indexes = indexes;
         this.rows = rows;
         this.entries = entries;
     }
 
     static <T extends Stored<T>> Table<T> empty(List<Index<T>> indexes) {
-        List<Keyed<Sorted<T>>> entries = new ArrayList<>();
-        indexes.forEach(_ -> entries.add(Keyed.empty()));
-        return new Table<>(indexes, Sorted.by(Table.<T>byId()), List.copyOf(entries));
+        List<PersistentStringMap<PersistentSortedSet<T>>> entries = new ArrayList<>();
+        indexes.forEach(_ -> entries.add(PersistentStringMap.empty()));
+        return new Table<>(indexes, PersistentSortedSet.by(Table.<T>byId()), List.copyOf(entries));
     }
 
     public Optional<T> find(Id<T> id) {
-        long number = Sorted.number(id.value(), NUMBERED);
-        return rows.find(new Sorted.Place<>(number, number, row -> row.id().compareTo(id)));
+        long number = PersistentSortedSet.number(id.value(), NUMBERED);
+        return rows.find(new PersistentSortedSet.KeyRange<>(number, number, row -> row.id().compareTo(id)));
     }
 
     /// @throws IllegalStateException if there is no such object, which only a bug can cause
@@ -69,7 +69,7 @@ public final class Table<T extends Stored<T>> {
 
     /// The objects whose ids have this prefix, in the order of their ids.
     public Collection<T> beginningWith(String beginning) {
-        return rows.in(new Sorted.Place<>(
+        return rows.in(new PersistentSortedSet.KeyRange<>(
                 Long.MIN_VALUE,
                 Long.MAX_VALUE,
                 row -> row.id().value().startsWith(beginning)
@@ -91,8 +91,8 @@ public final class Table<T extends Stored<T>> {
         return entry(index, key).all();
     }
 
-    /// The objects with this key in a range of the index's order; see [Sorted#in].
-    Collection<T> under(String index, String key, Sorted.Place<T> place) {
+    /// The objects with this key in a range of the index's order; see [PersistentSortedSet#in].
+    Collection<T> under(String index, String key, PersistentSortedSet.KeyRange<T> place) {
         return entry(index, key).in(place);
     }
 
@@ -106,7 +106,7 @@ public final class Table<T extends Stored<T>> {
         return entries.get(position(index)).keys();
     }
 
-    private Sorted<T> entry(String index, String key) {
+    private PersistentSortedSet<T> entry(String index, String key) {
         return entry(position(index), key);
     }
 
@@ -119,34 +119,34 @@ public final class Table<T extends Stored<T>> {
         throw new IllegalStateException("no index is called " + index);
     }
 
-    private Sorted<T> entry(int index, String key) {
+    private PersistentSortedSet<T> entry(int index, String key) {
         return entries.get(index)
                 .find(key)
-                .orElseGet(() -> Sorted.by(indexes.get(index).order()));
+                .orElseGet(() -> PersistentSortedSet.by(indexes.get(index).order()));
     }
 
     /// Returns the table after changes of objects; each object changes once.
-    Table<T> after(List<Move<T>> moves) {
-        Sorted.Editor<T> moved = rows.edit();
-        for (Move<T> move : moves) {
+    Table<T> after(List<ObjectChange<T>> moves) {
+        PersistentSortedSet.Editor<T> moved = rows.edit();
+        for (ObjectChange<T> move : moves) {
             if (move.next().isPresent()) {
                 moved.put(move.object());
             } else {
                 moved.remove(move.object());
             }
         }
-        List<Keyed<Sorted<T>>> reindexed = new ArrayList<>(indexes.size());
+        List<PersistentStringMap<PersistentSortedSet<T>>> reindexed = new ArrayList<>(indexes.size());
         for (int i = 0; i < indexes.size(); i++) {
             reindexed.add(reindexed(i, moves));
         }
         return new Table<>(indexes, moved.done(), reindexed);
     }
 
-    private Keyed<Sorted<T>> reindexed(int index, List<Move<T>> moves) {
+    private PersistentStringMap<PersistentSortedSet<T>> reindexed(int index, List<ObjectChange<T>> moves) {
         Function<T, Collection<String>> keysOf = indexes.get(index).keys();
-        Map<String, Sorted.Editor<T>> editors = new LinkedHashMap<>();
-        Function<String, Sorted.Editor<T>> begin = key -> entry(index, key).edit();
-        for (Move<T> move : moves) {
+        Map<String, PersistentSortedSet.Editor<T>> editors = new LinkedHashMap<>();
+        Function<String, PersistentSortedSet.Editor<T>> begin = key -> entry(index, key).edit();
+        for (ObjectChange<T> move : moves) {
             Collection<String> is = move.next().map(keysOf).orElse(List.of());
             is = is.size() > SEARCHED_KEYS_MAX ? new LinkedHashSet<>(is) : is;
             for (String key : move.previous().map(keysOf).orElse(List.of())) {
@@ -159,7 +159,7 @@ public final class Table<T extends Stored<T>> {
             }
         }
         return entries.get(index).with(editors, editor -> {
-            Sorted<T> left = editor.done();
+            PersistentSortedSet<T> left = editor.done();
             return left.isEmpty() ? Optional.empty() : Optional.of(left);
         });
     }

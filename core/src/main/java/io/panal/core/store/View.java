@@ -42,12 +42,12 @@ import java.util.stream.Stream;
 /// The cluster's state at one version. Immutable; the next version shares the unchanged parts.
 public final class View {
     public static final View EMPTY =
-            new View(0, Indexes.emptyTables(), Tallies.NONE, Removed.NONE, DecisionHistory.EMPTY, Optional.empty());
+            new View(0, Indexes.emptyTables(), Aggregates.NONE, RecentlyRemovedIds.NONE, DecisionHistory.EMPTY, Optional.empty());
 
     private final long version;
     private final List<Table<?>> tables;
-    private final Tallies tallies;
-    private final Removed removed;
+    private final Aggregates tallies;
+    private final RecentlyRemovedIds removed;
     private final DecisionHistory decisions;
     private final Optional<Instant> committedAt;
     private final Memo memo = new Memo();
@@ -55,8 +55,8 @@ public final class View {
     private View(
             long version,
             List<Table<?>> tables,
-            Tallies tallies,
-            Removed removed,
+            Aggregates tallies,
+            RecentlyRemovedIds removed,
             DecisionHistory decisions,
             Optional<Instant> committedAt) {
         this.committedAt = committedAt;
@@ -67,12 +67,12 @@ public final class View {
         this.decisions = decisions;
     }
 
-    /// All [Derived] values, except the tables' indexes.
-    private record Tallies(Leases leases, Slots slots, Loads loads, Mounts mounts, Footprints footprints) {
-        static final Tallies NONE = new Tallies(Leases.NONE, Slots.NONE, Loads.NONE, Mounts.NONE, Footprints.NONE);
+    /// All [DerivedIndex] values, except the tables' indexes.
+    private record Aggregates(AddressLeases leases, Slots slots, Loads loads, Mounts mounts, Footprints footprints) {
+        static final Aggregates NONE = new Aggregates(AddressLeases.NONE, Slots.NONE, Loads.NONE, Mounts.NONE, Footprints.NONE);
 
-        <T extends Stored<T>> Tallies after(List<Move<T>> moves) {
-            return new Tallies(
+        <T extends Stored<T>> Aggregates after(List<ObjectChange<T>> moves) {
+            return new Aggregates(
                     leases.after(moves), slots.after(moves), loads.after(moves), mounts.after(moves), footprints);
         }
     }
@@ -243,7 +243,7 @@ public final class View {
         return nodes().under(Indexes.BY_STANDING, Indexes.IMPAIRED);
     }
 
-    /// The secrets with the label [Label#ALERT_FORMAT].
+    /// The secrets with the label `Label.ALERT_FORMAT`.
     public Collection<Secret> alertSecrets() {
         return secrets().under(Indexes.BY_STANDING, Indexes.RECEIVER);
     }
@@ -266,7 +266,7 @@ public final class View {
     }
 
     /// The addresses in use.
-    public Leases leases() {
+    public AddressLeases leases() {
         return tallies.leases();
     }
 
@@ -290,7 +290,7 @@ public final class View {
         return decisions;
     }
 
-    Removed removed() {
+    RecentlyRemovedIds removed() {
         return removed;
     }
 
@@ -546,7 +546,7 @@ public final class View {
     }
 
     private View withFootprints(Footprints next) {
-        var sums = new Tallies(tallies.leases(), tallies.slots(), tallies.loads(), tallies.mounts(), next);
+        var sums = new Aggregates(tallies.leases(), tallies.slots(), tallies.loads(), tallies.mounts(), next);
         return new View(version, tables, sums, removed, decisions, committedAt);
     }
 
@@ -561,8 +561,8 @@ public final class View {
     private <T extends Stored<T>> View afterRun(Kind<T> kind, List<Change> changes, Instant at) {
         Table<T> table = table(kind);
         Set<String> ids = new LinkedHashSet<>();
-        List<Move<T>> moves = new ArrayList<>();
-        Removed gone = removed;
+        List<ObjectChange<T>> moves = new ArrayList<>();
+        RecentlyRemovedIds gone = removed;
         for (Change change : changes) {
             if (change instanceof Change.Put(Stored<?> put)
                     && kind.type().isInstance(put)
@@ -576,7 +576,7 @@ public final class View {
                     && ids.add(id)) {
                 gone = gone.with(kind, new Id<>(id));
                 table.find(new Id<>(id))
-                        .ifPresent(previous -> moves.add(new Move<>(Optional.of(previous), Optional.empty())));
+                        .ifPresent(previous -> moves.add(new ObjectChange<>(Optional.of(previous), Optional.empty())));
             } else {
                 break;
             }
@@ -585,15 +585,15 @@ public final class View {
                 version + ids.size(), tablesAfter(kind, moves), tallies.after(moves), gone, decisions, committedAt);
     }
 
-    private <T extends Stored<T>> List<Table<?>> tablesAfter(Kind<T> kind, List<Move<T>> moves) {
+    private <T extends Stored<T>> List<Table<?>> tablesAfter(Kind<T> kind, List<ObjectChange<T>> moves) {
         List<Table<?>> changed = new ArrayList<>(tables);
         changed.set(kind.position(), table(kind).after(moves));
         return changed;
     }
 
     @SuppressWarnings("unchecked") // the shared object has the same kind
-    private <T extends Stored<T>> Move<T> move(Optional<T> previous, T object) {
-        return new Move<>(
+    private <T extends Stored<T>> ObjectChange<T> move(Optional<T> previous, T object) {
+        return new ObjectChange<>(
                 previous,
                 Optional.of(object instanceof Task task ? (T) sharing(task, previous.map(Task.class::cast)) : object));
     }
@@ -623,12 +623,12 @@ public final class View {
 
     /// Completes a view to which [#kept] has added a snapshot's objects.
     ///
-    /// @param latest see [Leases#latest()]
-    View restored(long version, Map<String, Long> latest, Removed removed, DecisionHistory decisions) {
+    /// @param latest see [AddressLeases#latest()]
+    View restored(long version, Map<String, Long> latest, RecentlyRemovedIds removed, DecisionHistory decisions) {
         return new View(
                 version,
                 tables,
-                new Tallies(
+                new Aggregates(
                         tallies.leases().remembering(latest),
                         tallies.slots(),
                         tallies.loads(),
@@ -641,7 +641,7 @@ public final class View {
 
     /// Adds different objects of one kind from a snapshot. They keep their versions and times.
     <T extends Stored<T>> View kept(Kind<T> kind, List<Stored<?>> objects) {
-        List<Move<T>> moves = objects.stream()
+        List<ObjectChange<T>> moves = objects.stream()
                 .map(object -> move(Optional.empty(), kind.type().cast(object)))
                 .toList();
         return new View(version, tablesAfter(kind, moves), tallies.after(moves), removed, decisions, committedAt);

@@ -117,7 +117,7 @@ final class ActionParser {
                 if (!Functions.isKnown(word) && !added.contains(word)) {
                     throw TemplateFailure.unreadable("function \"" + word + "\" not defined");
                 }
-                yield new Operand.Named(word);
+                yield new Operand.FunctionName(word);
             }
         };
     }

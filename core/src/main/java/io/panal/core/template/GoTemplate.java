@@ -36,7 +36,7 @@ public final class GoTemplate {
             String text, Map<String, TemplateFunction> added, Row data, WorkBudget budget) {
         try {
             budget.spend(text.length());
-            return Optional.of(parse(text, added).text(data, Run.Manner.STRICT, budget));
+            return Optional.of(parse(text, added).text(data, TemplateExecution.Mode.STRICT, budget));
         } catch (TemplateFailure | IllegalArgumentException | IndexOutOfBoundsException | NoSuchElementException _) {
             // The JDK reports invalid escapes, invalid widths and missing arguments in these ways.
             return Optional.empty();
@@ -45,17 +45,17 @@ public final class GoTemplate {
 
     /// @throws TemplateFailure if the template does not match the data
     public String render(@Nullable Object data) {
-        return text(data, Run.Manner.PLAIN, new WorkBudget(Long.MAX_VALUE));
+        return text(data, TemplateExecution.Mode.PLAIN, new WorkBudget(Long.MAX_VALUE));
     }
 
     /// The column headers. Functions that would change the text have no effect.
     public String renderHeader(Row headers) {
-        return text(headers, Run.Manner.HEADER, new WorkBudget(Long.MAX_VALUE));
+        return text(headers, TemplateExecution.Mode.HEADER, new WorkBudget(Long.MAX_VALUE));
     }
 
-    private String text(@Nullable Object data, Run.Manner manner, WorkBudget budget) {
+    private String text(@Nullable Object data, TemplateExecution.Mode manner, WorkBudget budget) {
         try {
-            return new Run(definitions, added, data, manner, budget).text(parts);
+            return new TemplateExecution(definitions, added, data, manner, budget).text(parts);
         } catch (TemplateFailure unfit) {
             throw unfit.isUnreadable() ? unfit : unfit.in(text);
         }

@@ -90,7 +90,7 @@ final class Parser {
                 parts.add(invoke);
             }
             case "template" -> parts.add(invocation(rest));
-            default -> parts.add(new TemplatePart.Show(pipeline(text)));
+            default -> parts.add(new TemplatePart.Output(pipeline(text)));
         }
     }
 

@@ -8,10 +8,10 @@ sealed interface TemplatePart {
     /// Writes this part.
     ///
     /// @return how it ended, for the surrounding block
-    End run(Run run, @Nullable Object dot);
+    ControlFlow run(TemplateExecution run, @Nullable Object dot);
 
     /// How a block ended.
-    enum End {
+    enum ControlFlow {
         REACHED,
         BREAK,
         CONTINUE
@@ -19,33 +19,33 @@ sealed interface TemplatePart {
 
     record Text(String text) implements TemplatePart {
         @Override
-        public End run(Run run, @Nullable Object dot) {
+        public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
             run.write(text);
-            return End.REACHED;
+            return ControlFlow.REACHED;
         }
     }
 
-    record Show(Pipeline pipeline) implements TemplatePart {
+    record Output(Pipeline pipeline) implements TemplatePart {
         @Override
-        public End run(Run run, @Nullable Object dot) {
+        public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
             Object value = run.value(pipeline, dot);
             if (pipeline.variables().isEmpty()) {
                 run.write(GoText.shown(value));
             }
-            return End.REACHED;
+            return ControlFlow.REACHED;
         }
     }
 
     record If(Pipeline condition, List<TemplatePart> then, List<TemplatePart> otherwise) implements TemplatePart {
         @Override
-        public End run(Run run, @Nullable Object dot) {
+        public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
             return run.block(GoText.isTrue(run.value(condition, dot)) ? then : otherwise, dot);
         }
     }
 
     record With(Pipeline value, List<TemplatePart> then, List<TemplatePart> otherwise) implements TemplatePart {
         @Override
-        public End run(Run run, @Nullable Object dot) {
+        public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
             Object inside = run.value(value, dot);
             return GoText.isTrue(inside) ? run.block(then, inside) : run.block(otherwise, dot);
         }
@@ -53,30 +53,30 @@ sealed interface TemplatePart {
 
     record Range(Pipeline over, List<TemplatePart> body, List<TemplatePart> otherwise) implements TemplatePart {
         @Override
-        public End run(Run run, @Nullable Object dot) {
+        public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
             return run.range(this, dot);
         }
     }
 
     record Invoke(String name, Pipeline data) implements TemplatePart {
         @Override
-        public End run(Run run, @Nullable Object dot) {
+        public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
             run.invoke(name, run.value(data, dot));
-            return End.REACHED;
+            return ControlFlow.REACHED;
         }
     }
 
     record Break() implements TemplatePart {
         @Override
-        public End run(Run run, @Nullable Object dot) {
-            return End.BREAK;
+        public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
+            return ControlFlow.BREAK;
         }
     }
 
     record Continue() implements TemplatePart {
         @Override
-        public End run(Run run, @Nullable Object dot) {
-            return End.CONTINUE;
+        public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
+            return ControlFlow.CONTINUE;
         }
     }
 
@@ -91,14 +91,14 @@ sealed interface TemplatePart {
         ///
         /// @param arguments the arguments of the call; only functions and fields accept any
         @Nullable
-        Object value(Run run, @Nullable Object dot, List<@Nullable Object> arguments);
+        Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments);
 
         /// Its name in error messages.
         String shown();
 
         record Dot() implements Operand {
             @Override
-            public @Nullable Object value(Run run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return dot;
             }
 
@@ -110,7 +110,7 @@ sealed interface TemplatePart {
 
         record Literal(@Nullable Object constant) implements Operand {
             @Override
-            public @Nullable Object value(Run run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return constant;
             }
 
@@ -122,7 +122,7 @@ sealed interface TemplatePart {
 
         record Field(List<String> names) implements Operand {
             @Override
-            public @Nullable Object value(Run run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return run.chain(dot, names, arguments);
             }
 
@@ -134,7 +134,7 @@ sealed interface TemplatePart {
 
         record Variable(String name, List<String> names) implements Operand {
             @Override
-            public @Nullable Object value(Run run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return run.chain(run.variable(name), names, arguments);
             }
 
@@ -144,9 +144,9 @@ sealed interface TemplatePart {
             }
         }
 
-        record Named(String name) implements Operand {
+        record FunctionName(String name) implements Operand {
             @Override
-            public @Nullable Object value(Run run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return run.function(name, arguments);
             }
 
@@ -158,7 +158,7 @@ sealed interface TemplatePart {
 
         record Nested(Pipeline pipeline, List<String> names) implements Operand {
             @Override
-            public @Nullable Object value(Run run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return run.chain(run.value(pipeline, dot), names, arguments);
             }
 

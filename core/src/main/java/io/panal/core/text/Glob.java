@@ -24,7 +24,7 @@ public final class Glob {
         record Many(IntPredicate fits) implements Part {}
 
         /// The next `count` parts may be left out, all together.
-        record Spare(int count) implements Part {}
+        record OptionalGroup(int count) implements Part {}
     }
 
     /// Positions in a text, in code points.
@@ -91,13 +91,13 @@ public final class Glob {
         while (i < letters.length) {
             boolean isDouble = letters[i] == '*' && i + 1 < letters.length && letters[i + 1] == '*';
             if (isDouble && i + 2 < letters.length && letters[i + 2] == '/') {
-                parts.addAll(List.of(new Part.Spare(2), new Part.Many(Glob::isAny), letter('/')));
+                parts.addAll(List.of(new Part.OptionalGroup(2), new Part.Many(Glob::isAny), letter('/')));
                 i += 3;
             } else if (isDouble) {
                 parts.add(new Part.Many(Glob::isAny));
                 i += 2;
             } else if (letters[i] == '[') {
-                Choice choice = new Choice(pattern, letters, i + 1);
+                CharacterClassParser choice = new CharacterClassParser(pattern, letters, i + 1);
                 parts.add(new Part.One(choice.read()));
                 i = choice.at;
             } else {
@@ -118,12 +118,12 @@ public final class Glob {
     }
 
     /// Characters in brackets, such as `[a-z_]` or `[^0-9]`.
-    private static final class Choice {
+    private static final class CharacterClassParser {
         private final String pattern;
         private final int[] letters;
         private int at;
 
-        Choice(String pattern, int[] letters, int at) {
+        CharacterClassParser(String pattern, int[] letters, int at) {
             this.pattern = pattern;
             this.letters = letters;
             this.at = at;
@@ -169,7 +169,7 @@ public final class Glob {
             switch (parts.get(i)) {
                 case Part.One _ -> {}
                 case Part.Many _ -> next.set(i + 1);
-                case Part.Spare(int count) -> {
+                case Part.OptionalGroup(int count) -> {
                     next.set(i + 1);
                     next.set(i + 1 + count);
                 }
@@ -184,7 +184,7 @@ public final class Glob {
             switch (parts.get(i)) {
                 case Part.One(IntPredicate fits) when fits.test(letter) -> next.set(i + 1);
                 case Part.Many(IntPredicate fits) when fits.test(letter) -> next.set(i);
-                case Part.One _, Part.Many _, Part.Spare _ -> {}
+                case Part.One _, Part.Many _, Part.OptionalGroup _ -> {}
             }
         }
         reach(next);

@@ -29,7 +29,7 @@ public final class VolumeWriters {
     private VolumeWriters() {}
 
     /// A service that writes to a volume beside another.
-    private record Rival(String volume, Service service) {
+    private record ConflictingWriter(String volume, Service service) {
         String advice() {
             return "volume %1$s has a writer, service %2$s, and two programs on the same files can destroy them: run `docker service rm %2$s`, or mount it read-only, or give the volume the label %3$s=many"
                     .formatted(volume, service.spec().name(), Label.VOLUME_WRITERS);
@@ -133,7 +133,7 @@ public final class VolumeWriters {
                             .filter(rival ->
                                     !(wasActive && previous.containsKey(use.name())) && !mayJoin(next, rival.service()))
                             .limit(1)
-                            .map(Rival::advice);
+                            .map(ConflictingWriter::advice);
                 })
                 .findFirst();
     }
@@ -175,7 +175,7 @@ public final class VolumeWriters {
         return view.tasksOf(service.id()).stream().anyMatch(Task::isAssigned);
     }
 
-    private static Stream<Rival> rivals(Service service, VolumeUse use, View view) {
+    private static Stream<ConflictingWriter> rivals(Service service, VolumeUse use, View view) {
         if (VolumeUse.allowsWriters(use.labels())) {
             return Stream.empty();
         }
@@ -184,7 +184,7 @@ public final class VolumeWriters {
                         && user.uses().stream().anyMatch(other -> collide(use, other)))
                 .map(user -> view.services().require(user.service()))
                 .filter(other -> isActive(other, view) && !areCompanions(service, other))
-                .map(other -> new Rival(use.name(), other));
+                .map(other -> new ConflictingWriter(use.name(), other));
     }
 
     /// Volumes that nobody pins behave as in Docker.
@@ -213,7 +213,7 @@ public final class VolumeWriters {
                         .filter(rival -> runs(rival.service(), view)
                                 || (isOlder(rival.service(), service) && !runs(service, view)))
                         .findFirst()
-                        .map(Rival::advice)
+                        .map(ConflictingWriter::advice)
                         .or(() -> severalNewTasks(service, view)));
     }
 

@@ -1,8 +1,8 @@
 package io.panal.core.whatif;
 
 import io.panal.core.fence.Fences;
-import io.panal.core.manager.scheduler.Destinations;
-import io.panal.core.manager.volumes.Takeovers;
+import io.panal.core.manager.scheduler.VolumeDestinations;
+import io.panal.core.manager.volumes.Failovers;
 import io.panal.core.manager.volumes.Transfers;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Label;
@@ -127,7 +127,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                     .withDataAge(age);
         }
         Optional<String> obstacle =
-                scenario.hasQuorum() ? Takeovers.obstacle(group, scenario.after()) : Optional.of("the quorum is lost");
+                scenario.hasQuorum() ? Failovers.obstacle(group, scenario.after()) : Optional.of("the quorum is lost");
         String command = "run `panal volume takeover %s`".formatted(volume.name());
         String effect = group.lastWriteAt().isPresent()
                 ? "%s lacks %s, ".formatted(standby, Standby.describeLoss(age))
@@ -144,7 +144,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                             .formatted(command, Label.VOLUME_TAKEOVER));
         }
         Optional<String> reason =
-                Takeovers.obstacleToAuto(group, scenario.after(), scenario.now().plus(Fences.LEASE));
+                Failovers.obstacleToAuto(group, scenario.after(), scenario.now().plus(Fences.LEASE));
         if (reason.isEmpty()) {
             return waiting(effect + "and takes over by itself once a task needs it")
                     .withDataAge(age);
@@ -186,7 +186,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
     private String explainMissingCopy() {
         View view = scenario.before();
         Optional<String> lack = volume.standby().isEmpty()
-                ? Destinations.hostObstacleElsewhere(VolumeClaims.group(volume.name(), view), view)
+                ? VolumeDestinations.hostObstacleElsewhere(VolumeClaims.group(volume.name(), view), view)
                 : Optional.empty();
         return lack.map("it has no standby, because %s: provide that"::formatted)
                 .orElse("its standby has no whole copy yet: see `panal volume ls`");

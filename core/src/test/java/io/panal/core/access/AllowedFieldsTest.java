@@ -2,7 +2,7 @@ package io.panal.core.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.model.HostWishes;
+import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.Network;
 import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.ServiceSpec;
@@ -44,7 +44,7 @@ class AllowedFieldsTest {
     void eachFieldIsAllowedOrKnownToBeRefused() {
         assertThat(Stream.of(
                                 others("", ServiceSpec.class, AllowedFields.OF_SERVICE),
-                                others("", HostWishes.class, AllowedFields.OF_HOST)
+                                others("", ServiceHostOptions.class, AllowedFields.OF_HOST)
                                         .map("host."::concat),
                                 others("", ServiceExtensions.Hooks.class, AllowedFields.OF_HOOKS)
                                         .map("hooks."::concat),

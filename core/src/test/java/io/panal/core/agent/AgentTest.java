@@ -46,7 +46,7 @@ class AgentTest {
                                 Duration grace,
                                 boolean _) -> "stop " + container + " " + grace.toSeconds();
                         case AgentEffect.Remove(Id<Task> id, String container) -> "remove " + container;
-                        case AgentEffect.Tell(String session, List<Report> reports) ->
+                        case AgentEffect.SendReports(String session, List<Report> reports) ->
                             "tell " + reports.getFirst().status().state().word() + " "
                                     + reports.getFirst().status().err();
                     });

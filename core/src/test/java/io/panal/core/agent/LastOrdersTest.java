@@ -114,12 +114,12 @@ class LastOrdersTest {
                         .toList(),
                 some("service").stream().map(this::balanced).toList(),
                 some("named").stream()
-                        .map(ip -> new NetworkOrders.Named(ip, some("name")))
+                        .map(ip -> new NetworkOrders.NamedAddress(ip, some("name")))
                         .toList());
     }
 
-    private NetworkOrders.Balanced balanced(String id) {
-        return new NetworkOrders.Balanced(
+    private NetworkOrders.BalancedService balanced(String id) {
+        return new NetworkOrders.BalancedService(
                 new Id<>(id),
                 "web",
                 List.of(),
@@ -185,11 +185,11 @@ class LastOrdersTest {
 
     @Test
     void aChangeOfOneServiceIsSmall() {
-        List<NetworkOrders.Balanced> many = IntStream.range(1_000, 3_000)
+        List<NetworkOrders.BalancedService> many = IntStream.range(1_000, 3_000)
                 .mapToObj(number -> balanced("service" + number))
                 .toList();
         Assignments first = with(1, many);
-        List<NetworkOrders.Balanced> next = new ArrayList<>(many);
+        List<NetworkOrders.BalancedService> next = new ArrayList<>(many);
         next.set(500, balanced("service1500"));
         int whole = Codec.BINARY.write(manager.told("session", first)).length;
         int change = Codec.BINARY.write(manager.told("session", with(2, next))).length;
@@ -198,7 +198,7 @@ class LastOrdersTest {
         assertThat(change).isLessThan(2_000);
     }
 
-    private Assignments with(long generation, List<NetworkOrders.Balanced> services) {
+    private Assignments with(long generation, List<NetworkOrders.BalancedService> services) {
         NetworkOrders.Overlay overlay = new NetworkOrders.Overlay(
                 new Id<>("net1"),
                 "app",
@@ -245,7 +245,7 @@ class LastOrdersTest {
         for (int generation = 2; generation < 50; generation++) {
             var news = (Downward.Changes) manager.told("session", any(generation));
             for (OrderChanges.Members members : news.changes().overlays()) {
-                for (NetworkOrders.Balanced sent : members.services().put()) {
+                for (NetworkOrders.BalancedService sent : members.services().put()) {
                     List<NetworkOrders.Backend> known = previous.network().overlays().stream()
                             .filter(overlay -> overlay.id().equals(members.network()))
                             .flatMap(overlay -> overlay.services().stream())

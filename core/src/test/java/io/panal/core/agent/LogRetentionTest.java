@@ -13,10 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LogRetentionTest {
-    private record Kept(String stack, Instant removedAt, long bytes) implements LogRetention.Log {}
+    private record RetainedLog(String stack, Instant removedAt, long bytes) implements LogRetention.Log {}
 
-    private static Kept kept(String stack, int second, long bytes) {
-        return new Kept(stack, Instant.ofEpochSecond(second), bytes);
+    private static RetainedLog kept(String stack, int second, long bytes) {
+        return new RetainedLog(stack, Instant.ofEpochSecond(second), bytes);
     }
 
     @ParameterizedTest(name = "{0} s, {1} bytes, {2} lacking: {3} go")

@@ -25,7 +25,7 @@ class SharedListTest {
     void anyTwoVersionsDifferAsPlainListsDo(int seed) {
         Random chance = new Random(seed);
         NavigableMap<String, Entry> model = new TreeMap<>();
-        Pages<Entry> pages = Pages.by(Entry::key);
+        PagedList<Entry> pages = PagedList.by(Entry::key);
         List<List<Entry>> shared = new ArrayList<>();
         List<List<Entry>> plain = new ArrayList<>();
         for (int round = 0; round < 150; round++) {
@@ -59,7 +59,7 @@ class SharedListTest {
         for (int i = 0; i < 10_000; i++) {
             all.put("key" + i, Optional.of(new Entry("key" + i, 1)));
         }
-        Pages<Entry> before = Pages.by(Entry::key).with(all);
+        PagedList<Entry> before = PagedList.by(Entry::key).with(all);
         all.clear();
         all.put("key5000", Optional.empty());
         AtomicInteger reads = new AtomicInteger();

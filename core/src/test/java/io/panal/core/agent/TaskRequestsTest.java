@@ -7,7 +7,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.host.ContainerConfig;
 import io.panal.core.host.CreateContainer;
 import io.panal.core.host.HostConfig;
-import io.panal.core.model.HostWishes;
+import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
@@ -36,7 +36,7 @@ class TaskRequestsTest {
                 TaskState.RUNNING,
                 new Assignment.ServiceIdentity(new Id<>("s1"), "web", Map.of()),
                 read("{%s 'ContainerSpec':{%s 'Image':'web:1'}}".formatted(task, container), TaskSpec.class),
-                Optional.of(new TaskExtensions(Hooks.NONE, read(wishes, HostWishes.class))),
+                Optional.of(new TaskExtensions(Hooks.NONE, read(wishes, ServiceHostOptions.class))),
                 ports,
                 List.of(),
                 false,

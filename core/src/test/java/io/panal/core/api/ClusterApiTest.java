@@ -2,7 +2,7 @@ package io.panal.core.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.api.ApiResult.Answered;
+import io.panal.core.api.ApiResult.HttpResult;
 import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
@@ -28,11 +28,11 @@ class ClusterApiTest {
         String query = mark < 0 ? "" : target.substring(mark + 1);
         ApiResult result =
                 api.handle(new ApiRequest(method, path, Query.parse(query), body, ""), Swarm.view(), Swarm.STANDING);
-        return result instanceof ApiResult.Listed listed ? listed.collected() : result;
+        return result instanceof ApiResult.StreamedList listed ? listed.collected() : result;
     }
 
     private JsonNode get(String target) {
-        Answered answered = (Answered) ask("GET", target, "");
+        HttpResult answered = (HttpResult) ask("GET", target, "");
         assertThat(answered.status()).as(target).isEqualTo(200);
         return answered.body().orElseThrow();
     }
@@ -87,7 +87,7 @@ class ClusterApiTest {
     void anOptionOfAnOverlayThatOnlyDockerHonoursIsRefused(String options) {
         String body = "{'Name':'n','Driver':'overlay',%s}".formatted(options).replace('\'', '"');
 
-        var answered = (Answered) ask("POST", "/networks/create", body);
+        var answered = (HttpResult) ask("POST", "/networks/create", body);
 
         assertThat(answered.status()).isEqualTo(400);
         assertThat(answered.body().orElseThrow().toString()).contains("is not supported");
@@ -108,7 +108,7 @@ class ClusterApiTest {
         options.put("colour", "red");
         var submit = (ApiResult.Submit) ask("POST", target, spec.toString());
         options.put("com.docker.network.endpoint.sysctls", "net.ipv4.conf.IFNAME.log_martians=1");
-        var refused = (Answered) ask("POST", target, spec.toString());
+        var refused = (HttpResult) ask("POST", target, spec.toString());
 
         assertThat(submit.outcome(new Response.Done("id", 1, List.of()))
                         .body()
@@ -220,7 +220,7 @@ class ClusterApiTest {
 
         assertThat(created.command()).isInstanceOf(Command.CreateSecret.class);
         assertThat(created.outcome(new Response.Done("id", 1, List.of())))
-                .isEqualTo(Answered.json(201, Codec.JSON.parse("{\"ID\":\"id\"}".getBytes(StandardCharsets.UTF_8))));
+                .isEqualTo(HttpResult.json(201, Codec.JSON.parse("{\"ID\":\"id\"}".getBytes(StandardCharsets.UTF_8))));
     }
 
     @Test
@@ -304,7 +304,7 @@ class ClusterApiTest {
             POST   | /swarm/update?version=1                     | {"CAConfig":{"NodeCertExpiry":600000000000}} | 400 | rpc error: code = InvalidArgument desc = minimum certificate expiry time is: 1h0m0s
             """)
     void refusesInDockersWords(String method, String target, String body, int status, String message) {
-        Answered answered = (Answered) ask(method, target, body == null ? "" : body);
+        HttpResult answered = (HttpResult) ask(method, target, body == null ? "" : body);
 
         assertThat(answered.body().orElseThrow().path("message").asString()).isEqualTo(message);
         assertThat(answered.status()).isEqualTo(status);
@@ -351,7 +351,7 @@ class ClusterApiTest {
     }
 
     private void assertSpecRefused(String part, String replacement, int status, String message) {
-        Answered answered = (Answered) ask("POST", "/services/create", Swarm.SPEC.replace(part, replacement));
+        HttpResult answered = (HttpResult) ask("POST", "/services/create", Swarm.SPEC.replace(part, replacement));
 
         assertThat(answered.body().orElseThrow().path("message").asString()).isEqualTo(message);
         assertThat(answered.status()).isEqualTo(status);
@@ -373,24 +373,24 @@ class ClusterApiTest {
     @Test
     void saysWhyABodyIsNoJson() {
         assertThat(ask("POST", "/services/create", "{} {}"))
-                .isEqualTo(Answered.refused(400, "unexpected content after JSON"));
+                .isEqualTo(HttpResult.refused(400, "unexpected content after JSON"));
         assertThat(ask("POST", "/services/create", "\u0001"))
-                .isEqualTo(Answered.refused(400, "invalid character '\\x01' looking for beginning of value"));
+                .isEqualTo(HttpResult.refused(400, "invalid character '\\x01' looking for beginning of value"));
         assertThat(ask("POST", "/services/create", " "))
-                .isEqualTo(Answered.refused(400, "got EOF while reading request body"));
+                .isEqualTo(HttpResult.refused(400, "got EOF while reading request body"));
     }
 
     @Test
     void onlyAManagerAnswersForTheCluster() {
         ApiRequest nodes = ApiRequest.get("/nodes", "");
-        assertThat(api.handle(nodes, Swarm.base(), new Standing.Outside()))
-                .isEqualTo(Answered.refused(
+        assertThat(api.handle(nodes, Swarm.base(), new SwarmStanding.Outside()))
+                .isEqualTo(HttpResult.refused(
                         503,
                         "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" "
                                 + "to connect this node to swarm and try again."));
-        assertThat(api.handle(ApiRequest.get("/containers/json", ""), Swarm.base(), new Standing.Worker()))
-                .isEqualTo(new ApiResult.NotMine());
+        assertThat(api.handle(ApiRequest.get("/containers/json", ""), Swarm.base(), new SwarmStanding.Worker()))
+                .isEqualTo(new ApiResult.ForHost());
         assertThat(api.handle(ApiRequest.get("/services/web/logs", ""), Swarm.view(), Swarm.STANDING))
-                .isEqualTo(new ApiResult.NotMine());
+                .isEqualTo(new ApiResult.ForHost());
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 public final class FakeKeys implements KeyMaker {
     @Override
     public Cluster.Rotation rotation(
-            Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
+            Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals) {
         String next = certificate.isEmpty() ? "after " + present.caCertificate() : certificate;
         return new Cluster.Rotation(
                 next,

@@ -43,7 +43,7 @@ class HostRequestsTest {
             'DriverOpts':null,'GwPriority':0,'NetworkID':'','EndpointID':'','Gateway':'','IPAddress':'','IPPrefixLen':0,
             'IPv6Gateway':'','GlobalIPv6Address':'','GlobalIPv6PrefixLen':0,'DNSNames':null}}}}""";
 
-    private static HostRequests.Read<CreateContainer> creation(String body, int minor) {
+    private static HostRequests.ParsedBody<CreateContainer> creation(String body, int minor) {
         return HostRequests.creation(body.replace('\'', '"'), minor);
     }
 
@@ -71,7 +71,7 @@ class HostRequestsTest {
 
     @Test
     void whatClientsSendUnaskedIsTaken() {
-        HostRequests.Read<CreateContainer> read = creation(OF_DOCKER_RUN, NEWEST);
+        HostRequests.ParsedBody<CreateContainer> read = creation(OF_DOCKER_RUN, NEWEST);
 
         assertThat(read.warnings()).isEmpty();
         assertThat(read.body().config().command().cmd()).containsExactly("true");
@@ -108,7 +108,7 @@ class HostRequestsTest {
                 "{'NetworkingConfig':{'EndpointsConfig':{'a':{'Speed':1},'b':{'Speed':2}}}} | NetworkingConfig.EndpointsConfig.Speed is ignored",
             })
     void whatDockerPassesOverGetsAWarningAndHasNoEffect(String body, String text) {
-        HostRequests.Read<CreateContainer> read = creation(body, NEWEST);
+        HostRequests.ParsedBody<CreateContainer> read = creation(body, NEWEST);
 
         assertThat(read.warnings()).singleElement().asString().startsWith(text);
         assertThat(read.body().hostConfig().names().dns()).isEmpty();

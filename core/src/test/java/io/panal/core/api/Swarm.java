@@ -30,7 +30,7 @@ final class Swarm {
     static final Instant NOW = Instant.parse("2026-11-22T13:37:21.781572723Z");
     static final Id<Node> MANAGER = new Id<>("4t8t0u62f0ss68jjh81hqh1xn");
     static final Id<Node> WORKER = new Id<>("uu5fsn7v0stccbljqk1zxzj2y");
-    static final Standing.Manager STANDING = new Standing.Manager(MANAGER, Optional.of(MANAGER));
+    static final SwarmStanding.Manager STANDING = new SwarmStanding.Manager(MANAGER, Optional.of(MANAGER));
     static final String SPEC = """
             {"Name": "web", "Labels": {"a": "b"}, "TaskTemplate": {"ContainerSpec": {"Image": "reg:5000/web:1", \
             "Init": false, "DNSConfig": {}}, "Resources": {"Limits": {}, "Reservations": {}}, "ForceUpdate": 0}, \
@@ -70,7 +70,7 @@ final class Swarm {
                         new Id<>("zqegs45hm7s1qvzfvzszhbghc"),
                         Meta.UNSTAMPED,
                         Cluster.ClusterSpec.DEFAULT,
-                        new Cluster.Authority(
+                        new Cluster.RootCa(
                                 "PEM",
                                 "KEY",
                                 new Cluster.JoinTokens("SWMTKN-1-digest-worker", "SWMTKN-1-digest-manager"),

@@ -18,8 +18,8 @@ class IsolationRuleTest {
             """)
     void aSwarmThatHasOnlyLostItsLeaderKeepsItsNodes(String neighbours, boolean hasGuards, boolean isCutOff) {
         var responses = Stream.of(neighbours.split(" "))
-                .map(Isolation.Neighbour::valueOf)
+                .map(PartitionCheck.Neighbour::valueOf)
                 .toList();
-        assertThat(Isolation.isCutOff(responses, hasGuards)).isEqualTo(isCutOff);
+        assertThat(PartitionCheck.isCutOff(responses, hasGuards)).isEqualTo(isCutOff);
     }
 }

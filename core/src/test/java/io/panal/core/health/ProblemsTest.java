@@ -150,7 +150,7 @@ class ProblemsTest {
     @ParameterizedTest(name = "managers {0} and {1}: {2}")
     @CsvSource({"SILENT,REFUSES,true", "SILENT,SILENT,false", "SILENT,LISTENS,false", "REFUSES,REFUSES,false"})
     void aNewSwarmIsAdvisedOnlyToAManagerThatIsNotCutOff(
-            Candidacy.Response one, Candidacy.Response other, boolean isAdvised) {
+            Candidacy.ProbeResult one, Candidacy.ProbeResult other, boolean isAdvised) {
         assertThat(LostLeader.of(Map.of("b", one, "c", other)).cure().contains("--force-new-cluster"))
                 .isEqualTo(isAdvised);
     }

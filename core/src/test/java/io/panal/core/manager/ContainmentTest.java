@@ -15,7 +15,7 @@ import io.panal.core.manager.control.Response;
 import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Config;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Meta;
@@ -207,7 +207,7 @@ class ContainmentTest {
 
         cluster.hear(new ManagerEvent.MembershipReported(WORKER, cluster.nodes.get(WORKER).session, report));
 
-        assertThat(problems().getFirst().cure()).isEqualTo(isShown ? cure : Cure.ASK_NODE.text());
+        assertThat(problems().getFirst().cure()).isEqualTo(isShown ? cure : Remedy.ASK_NODE.text());
         assertThat(problems().getFirst().cause()).contains("marker").doesNotContain("`");
     }
 

@@ -385,7 +385,7 @@ class ControlTest {
                 Cluster.ClusterSpec.DEFAULT,
                 new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.of(rotation), Optional.empty()));
 
-        Cluster.Authority during = cluster.view.cluster().orElseThrow().authority();
+        Cluster.RootCa during = cluster.view.cluster().orElseThrow().authority();
         assertThat(during.rotation()).contains(rotation);
         assertThat(during.caCertificate()).isEmpty();
         assertThat(during.desired()).isEqualTo(new Node.TlsInfo("", "subject", "key"));
@@ -395,8 +395,8 @@ class ControlTest {
         assertThat(cluster.view.cluster().orElseThrow().authority().rotation()).isPresent();
 
         cluster.renewed(new Id<>("node1"), next);
-        Cluster.Authority after = cluster.view.cluster().orElseThrow().authority();
-        assertThat(after).isEqualTo(new Cluster.Authority("next", "secret", tokens, next, Optional.empty(), ""));
+        Cluster.RootCa after = cluster.view.cluster().orElseThrow().authority();
+        assertThat(after).isEqualTo(new Cluster.RootCa("next", "secret", tokens, next, Optional.empty(), ""));
         cluster.settle();
         assertThat(cluster.nodes.get(MANAGER).told.orElseThrow().trust())
                 .isEqualTo(new Assignments.Trust("next", "key"));

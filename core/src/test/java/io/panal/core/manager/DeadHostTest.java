@@ -107,7 +107,7 @@ class DeadHostTest {
 
     @Test
     void aDeadHostIsFoundWhenTheLogDidNotTakeItTheFirstTime() {
-        cluster.fate = FakeCluster.Fate.LOST;
+        cluster.fate = FakeCluster.CommitOutcome.LOST;
         answered(ago("node1=5 node2=0.3"));
 
         answered(ago("node1=5.3 node2=0.2"));

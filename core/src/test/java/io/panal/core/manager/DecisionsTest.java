@@ -2,7 +2,7 @@ package io.panal.core.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.Jumps;
+import io.panal.core.ClockJumps;
 import io.panal.core.access.Visibility;
 import io.panal.core.decision.Decision;
 import io.panal.core.decision.DecisionEntry;
@@ -10,7 +10,7 @@ import io.panal.core.decision.DecisionTexts;
 import io.panal.core.decision.ReplacementReason;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
-import io.panal.core.manager.turn.Names;
+import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Meta;
@@ -95,7 +95,7 @@ class DecisionsTest {
 
     @ParameterizedTest
     @CsvSource({"COMMITTED, 1", "UNHEARD, 1", "LOST, 0"})
-    void aDecisionIsLoggedIfAndOnlyIfItsBatchIsCommitted(FakeCluster.Fate fate, int lines) {
+    void aDecisionIsLoggedIfAndOnlyIfItsBatchIsCommitted(FakeCluster.CommitOutcome fate, int lines) {
         createOnWorker(2);
         cluster.fate = fate;
         cluster.updateNode(WORKER, Node.Availability.DRAIN);
@@ -126,7 +126,7 @@ class DecisionsTest {
 
     /// Commits a turn that postpones the failover of so many volumes, and returns the number of its entries.
     private int postpone(int volumes, String reason) {
-        var turn = new Turn(cluster.view, new Moment(cluster.now, Jumps.NONE), new Names(0), Limits.DEFAULT);
+        var turn = new Turn(cluster.view, new Moment(cluster.now, ClockJumps.NONE), new IdGenerator(0), Limits.DEFAULT);
         IntStream.range(0, volumes)
                 .mapToObj(number -> Volume.named(new Id<>("v" + number), "v" + number, Map.of()))
                 .forEach(volume -> turn.decide(new Decision.FailoverPostponed(volume, "host-node1", reason)));

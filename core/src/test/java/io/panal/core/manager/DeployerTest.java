@@ -11,7 +11,7 @@ import io.panal.core.api.ApiResult;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.FakeKeys;
 import io.panal.core.api.Query;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
@@ -116,7 +116,7 @@ class DeployerTest {
                 .handle(
                         new ApiRequest("POST", path, query, body.replace('\'', '"'), ""),
                         cluster.view,
-                        new Standing.Manager(FakeCluster.MANAGER, Optional.of(FakeCluster.MANAGER)));
+                        new SwarmStanding.Manager(FakeCluster.MANAGER, Optional.of(FakeCluster.MANAGER)));
         assertThat(result).isInstanceOf(ApiResult.Submit.class);
         return ((ApiResult.Submit) result).command();
     }
@@ -384,7 +384,7 @@ class DeployerTest {
                 .orElseThrow();
     }
 
-    private void report(VolumeReports.News news) {
+    private void report(VolumeReports.OrderStatus news) {
         List<VolumeReports.Report> reports = cluster.view.volumes().all().stream()
                 .map(volume -> new VolumeReports.Report(volume.id(), 1, news))
                 .toList();

@@ -38,13 +38,13 @@ final class FakeCluster {
     static final Id<Node> MANAGER = new Id<>("node0");
 
     /// What happens to the next batch. UNHEARD commits it without telling the leader.
-    enum Fate {
+    enum CommitOutcome {
         COMMITTED,
         LOST,
         UNHEARD
     }
 
-    Fate fate = Fate.COMMITTED;
+    CommitOutcome fate = CommitOutcome.COMMITTED;
     int largestBatch = Integer.MAX_VALUE;
     int largestEntryBytes = Integer.MAX_VALUE;
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
@@ -84,7 +84,7 @@ final class FakeCluster {
                         new Id<>("cluster"),
                         Meta.UNSTAMPED,
                         Cluster.ClusterSpec.DEFAULT,
-                        new Cluster.Authority(
+                        new Cluster.RootCa(
                                 "",
                                 "",
                                 new Cluster.JoinTokens("w", "m"),
@@ -107,7 +107,7 @@ final class FakeCluster {
     void lead() {
         terms++;
         hear(new ManagerEvent.MembersSeen(Voters.of(List.of(MANAGER))));
-        hear(new ManagerEvent.Led(terms, view, MANAGER, new ManagerEvent.Chance(42 + terms, "seed " + terms)));
+        hear(new ManagerEvent.Led(terms, view, MANAGER, new ManagerEvent.RandomSeeds(42 + terms, "seed " + terms)));
     }
 
     /// Another manager becomes the leader. It knows only the committed state, and all nodes connect again.
@@ -224,11 +224,11 @@ final class FakeCluster {
         effects.add(effect);
         switch (effect) {
             case ManagerEffect.Propose(long _, long number, Batch batch) -> {
-                Fate current = fate;
-                fate = Fate.COMMITTED;
-                if (current == Fate.LOST || isTooLarge(batch)) {
+                CommitOutcome current = fate;
+                fate = CommitOutcome.COMMITTED;
+                if (current == CommitOutcome.LOST || isTooLarge(batch)) {
                     events.add(
-                            current == Fate.LOST
+                            current == CommitOutcome.LOST
                                     ? new ManagerEvent.Abandoned(number, "lost")
                                     : new ManagerEvent.TooLarge(number));
                     return;
@@ -238,7 +238,7 @@ final class FakeCluster {
                 view = view.after(logged);
                 check.accept(view);
                 events.add(
-                        current == Fate.UNHEARD
+                        current == CommitOutcome.UNHEARD
                                 ? new ManagerEvent.Abandoned(number, "unheard")
                                 : new ManagerEvent.Committed(number, view));
             }

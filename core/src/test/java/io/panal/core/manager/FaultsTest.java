@@ -91,7 +91,7 @@ class FaultsTest {
             case 10 -> crash(node, chance);
             case 11 -> cluster.changeLeader();
             case 12 -> {
-                cluster.fate = chance.nextBoolean() ? FakeCluster.Fate.LOST : FakeCluster.Fate.UNHEARD;
+                cluster.fate = chance.nextBoolean() ? FakeCluster.CommitOutcome.LOST : FakeCluster.CommitOutcome.UNHEARD;
                 if (chance.nextBoolean()) {
                     create(chance);
                 } else {

@@ -187,7 +187,7 @@ class FencesTest {
         LeaseRequest request = nodeOf(task).leaseRequest().orElseThrow();
         nodeOf(task).isUp = false;
         after(2).effects.clear();
-        cluster.fate = FakeCluster.Fate.LOST;
+        cluster.fate = FakeCluster.CommitOutcome.LOST;
         for (FakeNode node : List.of(nodeOf(task), cluster.nodes.get(FakeCluster.MANAGER))) {
             cluster.hear(new ManagerEvent.LeasesRequested(node.id, node.session, request));
             assertThat(after(2).effects).noneMatch(ManagerEffect.Grant.class::isInstance);

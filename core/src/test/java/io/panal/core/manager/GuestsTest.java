@@ -79,7 +79,7 @@ class GuestsTest {
         String ip = address("g1").substring(0, address("g1").indexOf('/'));
         for (Id<Node> node : cluster.nodes.keySet()) {
             NetworkOrders.Overlay overlay = overlay(node, "back").orElseThrow();
-            assertThat(overlay.named()).containsExactly(new NetworkOrders.Named(ip, List.of("shell", "shell-alias")));
+            assertThat(overlay.named()).containsExactly(new NetworkOrders.NamedAddress(ip, List.of("shell", "shell-alias")));
             assertThat(overlay.peers().stream().anyMatch(peer -> peer.ip().equals(ip)))
                     .isEqualTo(!node.equals(FIRST));
             assertThat(overlay.services())

@@ -7,7 +7,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.HostWishes;
+import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -130,7 +130,7 @@ class HostWishesTest {
         return Codec.JSON.read(spec.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    private HostWishes wishOfTheOnlyTask() {
+    private ServiceHostOptions wishOfTheOnlyTask() {
         return cluster.nodes.get(MANAGER).told.orElseThrow().tasks().stream()
                 .filter(order -> order.desired() == TaskState.RUNNING)
                 .flatMap(order -> order.extensions().stream())

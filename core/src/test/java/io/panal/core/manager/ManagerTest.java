@@ -49,7 +49,7 @@ class ManagerTest {
     void aNodeIsShownAsItIntroducedItselfBeforeItsFirstSession() {
         FakeCluster cluster = FakeCluster.of(0);
         Id<Node> newcomer = new Id<>("newcomer");
-        Node.Arrival arrival = new Node.Arrival(
+        Node.JoinInfo arrival = new Node.JoinInfo(
                 FakeNode.description("host-newcomer", Map.of()), Node.Availability.DRAIN, "192.168.0.9");
 
         cluster.ask(new Command.AdmitNode(newcomer, Node.Role.WORKER, "10.0.0.1", Optional.of(arrival)));
@@ -351,9 +351,9 @@ class ManagerTest {
 
     @ParameterizedTest
     @EnumSource(
-            value = FakeCluster.Fate.class,
+            value = FakeCluster.CommitOutcome.class,
             names = {"LOST", "UNHEARD"})
-    void aBatchOfUnknownFateStopsNothingForLong(FakeCluster.Fate fate) {
+    void aBatchOfUnknownFateStopsNothingForLong(FakeCluster.CommitOutcome fate) {
         FakeCluster cluster = FakeCluster.of(1);
         Id<Service> web = cluster.create(replicated("web", 2, "web:1"));
         cluster.settle();
@@ -362,7 +362,7 @@ class ManagerTest {
         assertThat(cluster.update(web, replicated("web", 4, "web:1"))).isInstanceOf(Response.Unavailable.class);
         cluster.advance(Duration.ofSeconds(2));
 
-        assertThat(cluster.running(web)).hasSize(fate == FakeCluster.Fate.LOST ? 2 : 4);
+        assertThat(cluster.running(web)).hasSize(fate == FakeCluster.CommitOutcome.LOST ? 2 : 4);
         assertThat(cluster.update(web, replicated("web", 5, "web:1"))).isInstanceOf(Response.Done.class);
         cluster.settle();
         assertThat(cluster.running(web)).hasSize(5);

@@ -39,7 +39,7 @@ class NetworkKeysTest {
         return cluster;
     }
 
-    private static Network.Sealing sealing(FakeCluster cluster) {
+    private static Network.KeyRing sealing(FakeCluster cluster) {
         return cluster.view.networks().require(new Id<>("safe")).sealing().orElseThrow();
     }
 
@@ -70,7 +70,7 @@ class NetworkKeysTest {
         List<Network.Key> present = new ArrayList<>();
         TreeSet<String> secrets = new TreeSet<>();
         for (int period = 0; period < 4; period++) {
-            Network.Sealing before = sealing(cluster);
+            Network.KeyRing before = sealing(cluster);
             present.add(before.present());
             before.keys().forEach(key -> secrets.add(key.secret()));
             cluster.advance(PERIOD.plusSeconds(6));
@@ -88,7 +88,7 @@ class NetworkKeysTest {
     @Test
     void anotherLeaderGoesOnWithTheKeysThatAreThere() {
         FakeCluster cluster = withEncrypted();
-        Network.Sealing before = sealing(cluster);
+        Network.KeyRing before = sealing(cluster);
         cluster.changeLeader();
         cluster.settle();
 

@@ -3,7 +3,7 @@ package io.panal.core.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.manager.control.Command;
-import io.panal.core.manager.control.Repetition;
+import io.panal.core.manager.control.CommandRetries;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Config;
 import io.panal.core.model.Id;
@@ -25,9 +25,9 @@ class RepetitionTest {
     }
 
     private Response again(Command command) {
-        assertThat(Repetition.isHarmless(command)).isTrue();
+        assertThat(CommandRetries.isHarmless(command)).isTrue();
         Response last = cluster.ask(command);
-        return Repetition.settled(command, last, cluster.view);
+        return CommandRetries.settled(command, last, cluster.view);
     }
 
     @Test
@@ -86,7 +86,7 @@ class RepetitionTest {
 
         cluster.ask(new Command.UpdateConfig(ID, changed, Map.of("colour", "red")));
         // "Out of sequence" would say that the colour was never blue.
-        assertThat(again(change)).isEqualTo(Repetition.UNKNOWN);
+        assertThat(again(change)).isEqualTo(CommandRetries.UNKNOWN);
     }
 
     private long version() {

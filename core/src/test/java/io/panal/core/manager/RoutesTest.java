@@ -118,8 +118,8 @@ class RoutesTest {
     void nodesLearnWhetherARouteWithoutTasksWillGetOne() {
         Supplier<List<String>> awaiting = () -> orders().overlays().stream()
                 .flatMap(overlay -> overlay.services().stream())
-                .filter(NetworkOrders.Balanced::awaitsTask)
-                .map(NetworkOrders.Balanced::name)
+                .filter(NetworkOrders.BalancedService::awaitsTask)
+                .map(NetworkOrders.BalancedService::name)
                 .toList();
         cluster.create(routed("web", "a.test:80"));
         cluster.create(FakeCluster.replicated("off", 0, "web:1", ", \"Labels\": {\"io.panal.https\": \"b.test:80\"}"));
@@ -304,7 +304,7 @@ class RoutesTest {
 
         assertThat(store(first)).as("by a former leader").isInstanceOf(Response.OutOfSequence.class);
         assertThat(orders().https().certificates())
-                .containsExactly(new NetworkOrders.Served("shop.example.com", "pem"));
+                .containsExactly(new NetworkOrders.ServedCertificate("shop.example.com", "pem"));
         assertThat(plan(Duration.ofHours(5)).inquire()).isEmpty();
         assertThat(plan(Duration.ofDays(3)).inquire()).hasSize(1);
         assertThat(plan(Duration.ofDays(3)).obtain()).isEmpty();

@@ -64,7 +64,7 @@ class ScaleTest {
     void theCheckOfAllServicesPausesBetweenItsParts() {
         FakeCluster cluster = FakeCluster.of(0);
         cluster.create(FakeCluster.replicated("web", Limits.DEFAULT.sweepTasks() + 1, "web:1"));
-        Sweep sweep = new Sweep(Limits.DEFAULT);
+        ServiceSweep sweep = new ServiceSweep(Limits.DEFAULT);
         Agenda agenda = new Agenda();
 
         sweep.advance(cluster.view, cluster.now, agenda);

@@ -7,7 +7,7 @@ import io.panal.core.api.ApiResult;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.FakeKeys;
 import io.panal.core.api.Query;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Deployment;
@@ -33,7 +33,7 @@ final class TenantCluster {
                                 body.replace('\'', '"'),
                                 ""),
                         cluster.view,
-                        new Standing.Manager(FakeCluster.MANAGER, Optional.of(FakeCluster.MANAGER)));
+                        new SwarmStanding.Manager(FakeCluster.MANAGER, Optional.of(FakeCluster.MANAGER)));
     }
 
     Command command(String request, String body) {

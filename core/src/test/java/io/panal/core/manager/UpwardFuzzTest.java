@@ -15,7 +15,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
-import io.panal.core.sharing.Sharing;
+import io.panal.core.sharing.ImageDistribution;
 import io.panal.core.sharing.SharingEvent;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -51,7 +51,7 @@ class UpwardFuzzTest {
             Instant.MIN.toString());
 
     private final FakeCluster cluster = FakeCluster.of(2);
-    private final Sharing sharing = new Sharing();
+    private final ImageDistribution sharing = new ImageDistribution();
     private final List<String> texts = new ArrayList<>(List.of(
             "",
             "",
@@ -146,7 +146,7 @@ class UpwardFuzzTest {
                         hosts.disablesIpv6()));
             case Upward.Drops(var guests) -> cluster.ask(new Command.DropGuests(HOSTILE, guests));
             case Upward.OfImages(var word) ->
-                sharing.on(new SharingEvent.Said(HOSTILE, session, word, cluster.view), cluster.now);
+                sharing.on(new SharingEvent.MessageReceived(HOSTILE, session, word, cluster.view), cluster.now);
             case Upward.OfVolumes(var reports) ->
                 cluster.hear(new ManagerEvent.VolumesReported(HOSTILE, session, reports));
             case Upward.OfLoad(var report) -> cluster.hear(new ManagerEvent.LoadReported(HOSTILE, session, report));

@@ -106,11 +106,11 @@ class VolumeReachTest {
         return response;
     }
 
-    private void report(VolumeReports.News news) {
+    private void report(VolumeReports.OrderStatus news) {
         cluster.nodes.keySet().forEach(node -> report(node, news));
     }
 
-    private void report(Id<Node> node, VolumeReports.News news) {
+    private void report(Id<Node> node, VolumeReports.OrderStatus news) {
         List<VolumeReports.Report> reports = cluster.view.volumesOn(node).stream()
                 .map(volume -> new VolumeReports.Report(volume.id(), 1, news))
                 .toList();

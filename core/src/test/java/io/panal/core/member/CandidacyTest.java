@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.member.Candidacy.Effect;
 import io.panal.core.member.Candidacy.Event;
-import io.panal.core.member.Candidacy.Forget;
-import io.panal.core.member.Candidacy.Look;
+import io.panal.core.member.Candidacy.ForgetLeader;
+import io.panal.core.member.Candidacy.QueryRaftStatus;
 import io.panal.core.member.Candidacy.ProbeLeader;
-import io.panal.core.member.Candidacy.Response;
+import io.panal.core.member.Candidacy.ProbeResult;
 import io.panal.core.member.Candidacy.Role;
-import io.panal.core.member.Candidacy.Seen;
+import io.panal.core.member.Candidacy.RaftStatus;
 import io.panal.core.member.Candidacy.StartElection;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -28,24 +28,24 @@ class CandidacyTest {
 
     private Instant now = Instant.EPOCH.plusSeconds(100);
     private Candidacy member = new Candidacy(B);
-    private Seen engine = following(A, Duration.ZERO);
+    private RaftStatus engine = following(A, Duration.ZERO);
 
-    private static Seen following(Id<Node> leader, Duration silence) {
-        return new Seen(Role.FOLLOWER, Optional.of(leader), silence, ALL);
+    private static RaftStatus following(Id<Node> leader, Duration silence) {
+        return new RaftStatus(Role.FOLLOWER, Optional.of(leader), silence, ALL);
     }
 
-    private static Seen leaderless() {
-        return new Seen(Role.FOLLOWER, Optional.empty(), Duration.ZERO, ALL);
+    private static RaftStatus leaderless() {
+        return new RaftStatus(Role.FOLLOWER, Optional.empty(), Duration.ZERO, ALL);
     }
 
-    /// Returns the effects of an event, and answers each [Candidacy.Look].
+    /// Returns the effects of an event, and answers each [Candidacy.QueryRaftStatus].
     private List<Effect> hear(Event event) {
         List<Effect> desired = new ArrayList<>();
         for (Effect effect : member.on(event, now)) {
-            if (effect instanceof Forget) {
+            if (effect instanceof ForgetLeader) {
                 engine = leaderless();
             }
-            desired.addAll(effect instanceof Look ? hear(engine) : List.of(effect));
+            desired.addAll(effect instanceof QueryRaftStatus ? hear(engine) : List.of(effect));
         }
         return desired;
     }
@@ -74,8 +74,8 @@ class CandidacyTest {
         hear(engine);
 
         assertThat(hear(new Candidacy.StreamEnded(A))).containsExactly(new ProbeLeader(A));
-        assertThat(hear(new Candidacy.LeaderProbed(A, Response.REFUSES)))
-                .containsExactly(new Forget(A), new StartElection());
+        assertThat(hear(new Candidacy.LeaderProbed(A, ProbeResult.REFUSES)))
+                .containsExactly(new ForgetLeader(A), new StartElection());
     }
 
     @Test
@@ -83,7 +83,7 @@ class CandidacyTest {
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
 
-        hear(new Candidacy.LeaderProbed(A, Response.LISTENS));
+        hear(new Candidacy.LeaderProbed(A, ProbeResult.LISTENS));
         assertThat(pass(Candidacy.FIRST_PROBE_PAUSE)).containsExactly(new ProbeLeader(A));
         hear(new Candidacy.StreamBegan(A));
         assertThat(pass(Duration.ofMinutes(1))).isEmpty();
@@ -94,21 +94,21 @@ class CandidacyTest {
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
 
-        hear(new Candidacy.LeaderProbed(A, Response.SILENT));
+        hear(new Candidacy.LeaderProbed(A, ProbeResult.SILENT));
         assertThat(pass(Duration.ZERO)).containsExactly(new ProbeLeader(A));
-        assertThat(hear(new Candidacy.LeaderProbed(A, Response.SILENT)))
-                .containsExactly(new Forget(A), new StartElection());
+        assertThat(hear(new Candidacy.LeaderProbed(A, ProbeResult.SILENT)))
+                .containsExactly(new ForgetLeader(A), new StartElection());
     }
 
     @Test
     void noElectionStartsWhenTheLostLeaderReturns() {
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
-        hear(new Candidacy.LeaderProbed(A, Response.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, ProbeResult.REFUSES));
 
         engine = following(A, Duration.ZERO);
         assertThat(hear(engine)).containsExactly(new ProbeLeader(A));
-        hear(new Candidacy.LeaderProbed(A, Response.LISTENS));
+        hear(new Candidacy.LeaderProbed(A, ProbeResult.LISTENS));
         assertThat(pass(Duration.ofMinutes(1))).containsOnly(new ProbeLeader(A));
     }
 
@@ -116,29 +116,29 @@ class CandidacyTest {
     void aPreVoteDoesNotDeposeALeaderThatListens() {
         hear(engine);
 
-        assertThat(hear(new Candidacy.PreVoteAsked(C))).containsExactly(new ProbeLeader(A));
-        assertThat(hear(new Candidacy.LeaderProbed(A, Response.LISTENS)))
+        assertThat(hear(new Candidacy.PreVoteRequested(C))).containsExactly(new ProbeLeader(A));
+        assertThat(hear(new Candidacy.LeaderProbed(A, ProbeResult.LISTENS)))
                 .containsExactly(new Candidacy.RespondToPreVotes());
     }
 
     @Test
     void aFollowerForgetsADeadLeaderBeforeItAnswersAPreVote() {
         hear(engine);
-        hear(new Candidacy.PreVoteAsked(C));
+        hear(new Candidacy.PreVoteRequested(C));
 
-        assertThat(hear(new Candidacy.LeaderProbed(A, Response.SILENT))).isEmpty();
+        assertThat(hear(new Candidacy.LeaderProbed(A, ProbeResult.SILENT))).isEmpty();
         assertThat(pass(Duration.ZERO)).containsExactly(new ProbeLeader(A));
-        assertThat(hear(new Candidacy.LeaderProbed(A, Response.SILENT)))
-                .containsExactly(new Forget(A), new Candidacy.RespondToPreVotes());
+        assertThat(hear(new Candidacy.LeaderProbed(A, ProbeResult.SILENT)))
+                .containsExactly(new ForgetLeader(A), new Candidacy.RespondToPreVotes());
     }
 
     @Test
     void aMemberThatFollowsNobodyAnswersAPreVoteAtOnce() {
-        for (Seen state : List.of(leaderless(), new Seen(Role.LEADER, Optional.of(B), Duration.ZERO, ALL))) {
+        for (RaftStatus state : List.of(leaderless(), new RaftStatus(Role.LEADER, Optional.of(B), Duration.ZERO, ALL))) {
             engine = state;
             hear(engine);
 
-            assertThat(hear(new Candidacy.PreVoteAsked(C))).containsExactly(new Candidacy.RespondToPreVotes());
+            assertThat(hear(new Candidacy.PreVoteRequested(C))).containsExactly(new Candidacy.RespondToPreVotes());
         }
     }
 
@@ -149,7 +149,7 @@ class CandidacyTest {
         assertThat(hear(engine)).containsExactly(new ProbeLeader(A));
         engine = following(A, Duration.ZERO);
         assertThat(hear(engine)).isEmpty();
-        hear(new Candidacy.LeaderProbed(A, Response.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, ProbeResult.REFUSES));
         assertThat(pass(Duration.ofMinutes(1))).isEmpty();
     }
 
@@ -158,7 +158,7 @@ class CandidacyTest {
         member = new Candidacy(C);
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
-        hear(new Candidacy.LeaderProbed(A, Response.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, ProbeResult.REFUSES));
 
         assertThat(pass(Candidacy.FIRST_TURN.minusMillis(1))).isEmpty();
         assertThat(pass(Duration.ofMillis(1))).containsExactly(new StartElection());
@@ -169,10 +169,10 @@ class CandidacyTest {
         member = new Candidacy(C);
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
-        hear(new Candidacy.LeaderProbed(A, Response.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, ProbeResult.REFUSES));
         pass(Candidacy.FIRST_TURN.minusMillis(1));
 
-        hear(new Candidacy.VoteAsked(B));
+        hear(new Candidacy.VoteRequested(B));
         engine = leaderless();
         assertThat(pass(Candidacy.FIRST_TURN)).isEmpty();
         engine = following(B, Duration.ZERO);
@@ -182,10 +182,10 @@ class CandidacyTest {
     @Test
     void aLeaderThatStepsDownDoesNotCompeteWithItsSuccessor() {
         member = new Candidacy(A);
-        engine = new Seen(Role.LEADER, Optional.of(A), Duration.ZERO, ALL);
+        engine = new RaftStatus(Role.LEADER, Optional.of(A), Duration.ZERO, ALL);
         hear(engine);
 
-        hear(new Candidacy.VoteAsked(B));
+        hear(new Candidacy.VoteRequested(B));
         engine = leaderless();
         assertThat(hear(engine)).isEmpty();
         assertThat(pass(Candidacy.FIRST_TURN)).isEmpty();
@@ -201,7 +201,7 @@ class CandidacyTest {
             while (!pass(Duration.ofMillis(10)).contains(new StartElection())) {
                 assertThat(now).isBefore(last.plusSeconds(60));
                 boolean isCounting = round > 0 && now.isBefore(last.plus(Candidacy.FIRST_TURN.multipliedBy(2)));
-                engine = isCounting ? new Seen(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL) : leaderless();
+                engine = isCounting ? new RaftStatus(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL) : leaderless();
             }
             pauses.add(Duration.between(last, now));
             last = now;
@@ -214,7 +214,7 @@ class CandidacyTest {
     @Test
     void aSingleMemberStartsAnElectionAtOnceAndANonMemberNever() {
         member = new Candidacy(A);
-        engine = new Seen(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of(A));
+        engine = new RaftStatus(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of(A));
         assertThat(hear(engine)).containsExactly(new StartElection());
 
         member = new Candidacy(C);
@@ -229,7 +229,7 @@ class CandidacyTest {
         assertThat(hear(engine)).containsExactly(new StartElection());
         assertThat(pass(Duration.ofMillis(500))).isEmpty();
 
-        hear(new Candidacy.Greeted(B));
+        hear(new Candidacy.PeerStarted(B));
         assertThat(pass(Duration.ZERO)).containsExactly(new StartElection());
     }
 
@@ -249,7 +249,7 @@ class CandidacyTest {
         List<Effect> desired = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             desired.addAll(pass(Candidacy.FIRST_TURN));
-            hear(new Candidacy.VoteAsked(A));
+            hear(new Candidacy.VoteRequested(A));
         }
 
         assertThat(desired).contains(new StartElection());
@@ -260,11 +260,11 @@ class CandidacyTest {
         engine = leaderless();
         hear(engine);
         pass(Candidacy.FIRST_TURN);
-        engine = new Seen(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL);
+        engine = new RaftStatus(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL);
         pass(Duration.ofMinutes(2));
         engine = leaderless();
 
-        hear(new Candidacy.VoteAsked(A));
+        hear(new Candidacy.VoteRequested(A));
         assertThat(pass(Candidacy.FIRST_TURN.multipliedBy(2))).containsExactly(new StartElection());
     }
 }

@@ -3,10 +3,10 @@ package io.panal.core.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.manager.control.Command;
-import io.panal.core.manager.control.Repetition;
+import io.panal.core.manager.control.CommandRetries;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
-import io.panal.core.member.LeaderRequest.Ask;
+import io.panal.core.member.LeaderRequest.SendToLeader;
 import io.panal.core.member.LeaderRequest.AwaitLeader;
 import io.panal.core.member.LeaderRequest.AwaitView;
 import io.panal.core.member.LeaderRequest.Effect;
@@ -37,18 +37,18 @@ class LeaderRequestTest {
     void anAnswerIsGivenWhenThisManagersViewShowsIt() {
         Response done = new Response.Done("web", 7, List.of());
 
-        assertThat(hear(new LeaderRequest.Begun())).isEqualTo(new Ask(Optional.of(HARMLESS)));
-        assertThat(hear(new LeaderRequest.Answered(done))).isEqualTo(new AwaitView(7, DEADLINE));
-        assertThat(hear(new LeaderRequest.Viewed(View.EMPTY))).isEqualTo(new End(done));
+        assertThat(hear(new LeaderRequest.Begun())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
+        assertThat(hear(new LeaderRequest.Responded(done))).isEqualTo(new AwaitView(7, DEADLINE));
+        assertThat(hear(new LeaderRequest.ViewWaitEnded(View.EMPTY))).isEqualTo(new End(done));
     }
 
     @Test
     void whatNobodyLookedAtIsAskedForAgainWhenAnotherMayLead() {
         hear(new LeaderRequest.Begun());
 
-        assertThat(hear(new LeaderRequest.NotLed(false))).isEqualTo(new AwaitLeader(DEADLINE));
-        assertThat(hear(new LeaderRequest.Waited())).isEqualTo(new Ask(Optional.of(HARMLESS)));
-        assertThat(hear(new LeaderRequest.NotLed(true)))
+        assertThat(hear(new LeaderRequest.LeaderNotReached(false))).isEqualTo(new AwaitLeader(DEADLINE));
+        assertThat(hear(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
+        assertThat(hear(new LeaderRequest.LeaderNotReached(true)))
                 .isInstanceOfSatisfying(
                         AwaitLeader.class, wait -> assertThat(wait.until()).isBefore(BEGIN.plusSeconds(1)));
     }
@@ -56,12 +56,12 @@ class LeaderRequestTest {
     @Test
     void whatALostLeaderMayHaveDoneIsReadFromTheNewestState() {
         hear(new LeaderRequest.Begun());
-        hear(new LeaderRequest.Lost());
-        assertThat(hear(new LeaderRequest.Waited())).isEqualTo(new Ask(Optional.of(HARMLESS)));
+        hear(new LeaderRequest.ResponseLost());
+        assertThat(hear(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
 
-        assertThat(hear(new LeaderRequest.Answered(MISSING))).isEqualTo(new Ask(Optional.empty()));
+        assertThat(hear(new LeaderRequest.Responded(MISSING))).isEqualTo(new SendToLeader(Optional.empty()));
         assertThat(hear(new LeaderRequest.Confirmed(9))).isEqualTo(new AwaitView(9, DEADLINE));
-        assertThat(hear(new LeaderRequest.Viewed(View.EMPTY)))
+        assertThat(hear(new LeaderRequest.ViewWaitEnded(View.EMPTY)))
                 .isInstanceOfSatisfying(
                         End.class, end -> assertThat(end.response()).isInstanceOf(Response.Done.class));
     }
@@ -69,12 +69,12 @@ class LeaderRequestTest {
     @Test
     void theRefusalOfASecondAttemptIsNoAnswerWithoutTheNewestState() {
         hear(new LeaderRequest.Begun());
-        hear(new LeaderRequest.Lost());
-        hear(new LeaderRequest.Waited());
-        hear(new LeaderRequest.Answered(MISSING));
+        hear(new LeaderRequest.ResponseLost());
+        hear(new LeaderRequest.LeaderWaitEnded());
+        hear(new LeaderRequest.Responded(MISSING));
         now = DEADLINE;
 
-        assertThat(hear(new LeaderRequest.NotLed(false))).isEqualTo(new End(Repetition.UNKNOWN));
+        assertThat(hear(new LeaderRequest.LeaderNotReached(false))).isEqualTo(new End(CommandRetries.UNKNOWN));
     }
 
     @Test
@@ -82,26 +82,26 @@ class LeaderRequestTest {
         request = LeaderRequest.toDo(ONCE, DEADLINE);
         hear(new LeaderRequest.Begun());
 
-        assertThat(hear(new LeaderRequest.Lost())).isEqualTo(new End(Responses.NO_LEADER));
+        assertThat(hear(new LeaderRequest.ResponseLost())).isEqualTo(new End(Responses.NO_LEADER));
     }
 
     @Test
     void aReadNeedsALeaderThatIsOneAndAViewAsNewAsItsOwn() {
         request = LeaderRequest.toCatchUp(DEADLINE);
 
-        assertThat(hear(new LeaderRequest.Begun())).isEqualTo(new Ask(Optional.empty()));
+        assertThat(hear(new LeaderRequest.Begun())).isEqualTo(new SendToLeader(Optional.empty()));
         assertThat(hear(new LeaderRequest.Confirmed(5))).isEqualTo(new AwaitView(5, DEADLINE));
-        assertThat(hear(new LeaderRequest.Viewed(View.EMPTY))).isEqualTo(new End(Responses.NO_LEADER));
+        assertThat(hear(new LeaderRequest.ViewWaitEnded(View.EMPTY))).isEqualTo(new End(Responses.NO_LEADER));
     }
 
     @Test
     void timeEndsWithoutALeader() {
         request = LeaderRequest.toCatchUp(DEADLINE);
         hear(new LeaderRequest.Begun());
-        hear(new LeaderRequest.NotLed(false));
+        hear(new LeaderRequest.LeaderNotReached(false));
         now = DEADLINE;
 
-        assertThat(hear(new LeaderRequest.Waited())).isEqualTo(new End(Responses.NO_LEADER));
+        assertThat(hear(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new End(Responses.NO_LEADER));
     }
 
     @Test

@@ -19,22 +19,22 @@ class LogAdmissionTest {
     private int questions;
     private LogAdmission admission = new LogAdmission(Set.of());
 
-    private static LogAdmission.Known known(Optional<Id<Node>> leader, String... nodes) {
-        return new LogAdmission.Known(10, ids(nodes), nodes.length > 0, nodes.length, leader);
+    private static LogAdmission.LocalMembers known(Optional<Id<Node>> leader, String... nodes) {
+        return new LogAdmission.LocalMembers(10, ids(nodes), nodes.length > 0, nodes.length, leader);
     }
 
     private static Set<Id<Node>> ids(String... nodes) {
         return Stream.of(nodes).map(Id<Node>::new).collect(Collectors.toSet());
     }
 
-    private boolean admits(String node, LogAdmission.Known known) {
+    private boolean admits(String node, LogAdmission.LocalMembers known) {
         LogAdmission.Verdict verdict = admission.called(new Id<>(node), known, node.equals("former"), now);
         questions += verdict.isAsking() ? 1 : 0;
         return verdict.isAdmitted();
     }
 
     private void hear(long index, String... nodes) {
-        admission.hear(new LogAdmission.Said(index, ids(nodes)), now);
+        admission.hear(new LogAdmission.PeerMembers(index, ids(nodes)), now);
     }
 
     private void pass(Duration duration) {
@@ -58,7 +58,7 @@ class LogAdmissionTest {
     @Test
     void whoIsJoiningHearsTheMembersOfTodayWhateverItsLogSaysSoFar() {
         admission = new LogAdmission(ids("b", "c"));
-        var once = new LogAdmission.Known(3, ids("a", "b"), false, 2, NO_LEADER);
+        var once = new LogAdmission.LocalMembers(3, ids("a", "b"), false, 2, NO_LEADER);
 
         assertThat(admits("c", once)).isTrue();
         assertThat(admits("a", once)).isFalse();
@@ -101,7 +101,7 @@ class LogAdmissionTest {
 
         assertThat(admits("new", behind)).isTrue();
         assertThat(admits("other", behind)).isFalse();
-        assertThat(admits("new", new LogAdmission.Known(12, ids("a", "b", "c"), true, 3, NO_LEADER)))
+        assertThat(admits("new", new LogAdmission.LocalMembers(12, ids("a", "b", "c"), true, 3, NO_LEADER)))
                 .isFalse();
     }
 

@@ -8,12 +8,12 @@ import io.panal.core.member.MembershipChange.End;
 import io.panal.core.member.MembershipChange.Event;
 import io.panal.core.member.MembershipChange.Failed;
 import io.panal.core.member.MembershipChange.KeyMissing;
-import io.panal.core.member.MembershipChange.Look;
+import io.panal.core.member.MembershipChange.ListMembers;
 import io.panal.core.member.MembershipChange.NotLeader;
 import io.panal.core.member.MembershipChange.Pause;
-import io.panal.core.member.MembershipChange.Paused;
+import io.panal.core.member.MembershipChange.PauseEnded;
 import io.panal.core.member.MembershipChange.Replace;
-import io.panal.core.member.MembershipChange.Seen;
+import io.panal.core.member.MembershipChange.MembersListed;
 import io.panal.core.model.Id;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,20 +38,20 @@ class MembershipChangeTest {
 
     @Test
     void aFormerMembershipOfTheNodeGoesBeforeTheNewOneComes() {
-        assertThat(on(adding, new Seen(members("a.1", "b.1"))))
+        assertThat(on(adding, new MembersListed(members("a.1", "b.1"))))
                 .isEqualTo(new Replace(members("a.1", "b.1"), members("a.1")));
-        assertThat(on(adding, new Done())).isEqualTo(new Look());
-        assertThat(on(adding, new Seen(members("a.1")))).isEqualTo(new Replace(members("a.1"), members("a.1", "b.2")));
-        assertThat(on(adding, new Seen(members("a.1", "b.2")))).isEqualTo(new End(new Done()));
+        assertThat(on(adding, new Done())).isEqualTo(new ListMembers());
+        assertThat(on(adding, new MembersListed(members("a.1")))).isEqualTo(new Replace(members("a.1"), members("a.1", "b.2")));
+        assertThat(on(adding, new MembersListed(members("a.1", "b.2")))).isEqualTo(new End(new Done()));
     }
 
     @Test
     void whoIsNoMemberIsRemovedAlready() {
         MembershipChange removing = MembershipChange.removing(new Id<>("b"));
 
-        assertThat(on(removing, new Seen(members("a.1", "b.1", "c.1"))))
+        assertThat(on(removing, new MembersListed(members("a.1", "b.1", "c.1"))))
                 .isEqualTo(new Replace(members("a.1", "b.1", "c.1"), members("a.1", "c.1")));
-        assertThat(on(removing, new Seen(members("a.1", "c.1")))).isEqualTo(new End(new Done()));
+        assertThat(on(removing, new MembersListed(members("a.1", "c.1")))).isEqualTo(new End(new Done()));
     }
 
     /// Two removals at the same time must leave one member.
@@ -59,8 +59,8 @@ class MembershipChangeTest {
     void theLastMemberStays() {
         MembershipChange removing = MembershipChange.removing(new Id<>("b"));
 
-        on(removing, new Seen(members("a.1", "b.1")));
-        assertThat(on(removing, new Seen(members("b.1"))))
+        on(removing, new MembersListed(members("a.1", "b.1")));
+        assertThat(on(removing, new MembersListed(members("b.1"))))
                 .isInstanceOfSatisfying(
                         End.class, end -> assertThat(end.outcome()).isInstanceOf(Failed.class));
     }
@@ -69,15 +69,15 @@ class MembershipChangeTest {
     void aNodeThatHasJoinedAgainMeanwhileStays() {
         MembershipChange removing = MembershipChange.removing(new Id<>("b"));
 
-        on(removing, new Seen(members("a.1", "b.1")));
-        assertThat(on(removing, new Seen(members("a.1", "b.2")))).isEqualTo(new End(new Done()));
+        on(removing, new MembersListed(members("a.1", "b.1")));
+        assertThat(on(removing, new MembersListed(members("a.1", "b.2")))).isEqualTo(new End(new Done()));
     }
 
     /// A request from the node's earlier membership may still be in progress. It must not end the new membership.
     @Test
     void anOldRequestToJoinLeavesTheNewerMembership() {
-        on(adding, new Seen(members("a.1")));
-        assertThat(on(adding, new Seen(members("a.1", "b.3")))).isInstanceOf(End.class);
+        on(adding, new MembersListed(members("a.1")));
+        assertThat(on(adding, new MembersListed(members("a.1", "b.3")))).isInstanceOf(End.class);
     }
 
     @Test
@@ -85,7 +85,7 @@ class MembershipChangeTest {
         Failed failed = new Failed("another change is under way");
 
         assertThat(on(adding, failed)).isInstanceOf(Pause.class);
-        assertThat(on(adding, new Paused())).isEqualTo(new Look());
+        assertThat(on(adding, new PauseEnded())).isEqualTo(new ListMembers());
         now = now.plus(Duration.ofMinutes(1));
         assertThat(on(adding, failed)).isEqualTo(new End(failed));
     }

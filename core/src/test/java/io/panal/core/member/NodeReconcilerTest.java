@@ -2,7 +2,7 @@ package io.panal.core.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.member.Next.Step;
+import io.panal.core.member.MembershipAction.Step;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Membership.LogId;
 import io.panal.core.model.Membership.Phase;
@@ -109,7 +109,7 @@ class NodeReconcilerTest {
 
     @Test
     void newOrdersEndThePauseAfterAFailure() {
-        var pauses = new StepPauses();
+        var pauses = new StepBackoff();
         pauses.failed(Step.RENEW_CERTIFICATE, "no leader", NOW);
 
         assertThat(pauses.resting(Optional.empty(), NOW)).containsExactly(Step.RENEW_CERTIFICATE);

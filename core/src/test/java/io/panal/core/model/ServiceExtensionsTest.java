@@ -19,10 +19,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ServiceExtensionsTest {
     @Test
     void whatIsWrittenToLabelsIsReadFromThem() {
-        var host = new HostWishes(
+        var host = new ServiceHostOptions(
                 true,
-                List.of(new HostWishes.Device("/dev/kvm", "/dev/kvm", "rwm")),
-                List.of(new HostWishes.DeviceRequest("", -1, List.of(), List.of(List.of("gpu")), Map.of())),
+                List.of(new ServiceHostOptions.Device("/dev/kvm", "/dev/kvm", "rwm")),
+                List.of(new ServiceHostOptions.DeviceRequest("", -1, List.of(), List.of(List.of("gpu")), Map.of())),
                 List.of("c 13:* rmw"),
                 "host",
                 "none",

@@ -46,10 +46,10 @@ public final class AuditLog {
 
     private static final Duration READING_INTERVAL = Duration.ofHours(1);
 
-    private record Reading(String user, String key, String from, int version) {}
+    private record ReadKey(String user, String key, String from, int version) {}
 
     private final Path directory;
-    private final Map<Reading, Deadline> readings = new HashMap<>();
+    private final Map<ReadKey, Deadline> readings = new HashMap<>();
     private final Map<String, Integer> changes = new HashMap<>();
     private final Deque<AuditLine> waiting = new ArrayDeque<>();
     private final Map<String, Integer> refusals = new HashMap<>();
@@ -81,7 +81,7 @@ public final class AuditLog {
     /// @param version differs if what was read has changed, which gets a line at once
     synchronized void addReading(AuditLine line, int version) {
         readings.values().removeIf(Deadline::isOver);
-        var reading = new Reading(line.user(), line.key(), line.from(), version);
+        var reading = new ReadKey(line.user(), line.key(), line.from(), version);
         if (readings.putIfAbsent(reading, Deadline.after(READING_INTERVAL)) == null) {
             add(line);
         }

@@ -35,7 +35,7 @@ public final class UserPort implements AutoCloseable {
     public record Host(
             Supplier<HttpServer> servers, Supplier<List<String>> addresses, Consumer<Optional<Integer>> firewall) {}
 
-    private record Served(UserAuthority authority, List<String> addresses, Instant day) {}
+    private record CertificateInputs(UserAuthority authority, List<String> addresses, Instant day) {}
 
     private final Gate gate;
     private final Gate.State state;
@@ -43,7 +43,7 @@ public final class UserPort implements AutoCloseable {
     private final Semaphore changed = new Semaphore(0);
     private final Thread thread;
     private Optional<HttpServer> server = Optional.empty();
-    private Optional<Served> served = Optional.empty();
+    private Optional<CertificateInputs> served = Optional.empty();
     private boolean isClosed;
     private volatile Optional<String> problem = Optional.empty();
 
@@ -78,8 +78,8 @@ public final class UserPort implements AutoCloseable {
     /// @return whether it should be open
     public synchronized boolean follow() {
         Optional<View> view = isClosed ? Optional.empty() : state.copy();
-        Optional<Served> desired = view.flatMap(View::userAuthority)
-                .map(authority -> new Served(
+        Optional<CertificateInputs> desired = view.flatMap(View::userAuthority)
+                .map(authority -> new CertificateInputs(
                         authority, host.addresses().get(), Instant.now().truncatedTo(ChronoUnit.DAYS)));
         try {
             if (desired.isEmpty()) {
@@ -95,7 +95,7 @@ public final class UserPort implements AutoCloseable {
         return desired.isPresent();
     }
 
-    private void serve(Served desired) throws IOException {
+    private void serve(CertificateInputs desired) throws IOException {
         var authority = new TlsContexts.CertifiedKey(
                 Pem.certificates(desired.authority().certificate()),
                 Pem.key(desired.authority().key()));

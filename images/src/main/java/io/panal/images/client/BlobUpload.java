@@ -69,17 +69,17 @@ final class BlobUpload {
 
     private InputStream counted(long offset, AtomicLong beat) {
         try {
-            return new Counted(source.open(offset), offset, beat);
+            return new ProgressInput(source.open(offset), offset, beat);
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
     }
 
-    private final class Counted extends FilterInputStream {
+    private final class ProgressInput extends FilterInputStream {
         private final AtomicLong beat;
         private long done;
 
-        Counted(InputStream from, long offset, AtomicLong beat) {
+        ProgressInput(InputStream from, long offset, AtomicLong beat) {
             super(from);
             this.beat = beat;
             this.done = offset;

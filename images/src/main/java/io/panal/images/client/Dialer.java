@@ -33,7 +33,7 @@ final class Dialer {
     private final WebClient web;
     private final Probe probe;
     private volatile InsecureRegistries insecure;
-    private final Map<String, Known> known = new ConcurrentHashMap<>();
+    private final Map<String, CachedEndpoint> known = new ConcurrentHashMap<>();
 
     /// Asks a registry for `/v2/`.
     interface Probe {
@@ -41,7 +41,7 @@ final class Dialer {
     }
 
     /// @param hadCertificates whether the host had files in `certs.d` when it was dialled
-    private record Known(RegistryEndpoint endpoint, boolean hadCertificates) {}
+    private record CachedEndpoint(RegistryEndpoint endpoint, boolean hadCertificates) {}
 
     Dialer(WebClient web, Probe probe, InsecureRegistries insecure) {
         this.web = web;
@@ -54,12 +54,12 @@ final class Dialer {
     RegistryEndpoint endpoint(String host) throws IOException, InterruptedException {
         URI https = url(host);
         boolean hasCertificates = hasCertificates(https);
-        Known before = known.get(host);
+        CachedEndpoint before = known.get(host);
         if (before != null && before.hadCertificates() == hasCertificates) {
             return before.endpoint();
         }
         RegistryEndpoint found = dial(host, https, hasCertificates);
-        known.put(host, new Known(found, hasCertificates));
+        known.put(host, new CachedEndpoint(found, hasCertificates));
         return found;
     }
 

@@ -1,7 +1,7 @@
 package io.panal.images.client;
 
 import io.panal.images.client.RegistrySession.Call;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.reference.Reference;
 import java.io.IOException;
 import java.net.URI;
@@ -25,14 +25,14 @@ public final class RegistryClient implements AutoCloseable {
     ///
     /// @param agent the `User-Agent`, such as `panal/0.1.0`
     public RegistryClient(String agent) {
-        this(agent, List.of(), List.of(), Outside.ofProcess());
+        this(agent, List.of(), List.of(), OutboundSettings.ofProcess());
     }
 
     /// @param insecure hosts, with their port if they have one, and address ranges such as `10.0.0.0/8`, which need
     /// no valid certificate and may use plain HTTP
     /// @param mirrors the mirrors of the default registry, such as `http://10.0.0.1:5000`; a mirror with http
     ///     needs no certificate
-    public RegistryClient(String agent, List<String> insecure, List<String> mirrors, Outside outside) {
+    public RegistryClient(String agent, List<String> insecure, List<String> mirrors, OutboundSettings outside) {
         this.agent = agent;
         this.mirrors = hosts(mirrors);
         this.transport = new RegistryTransport(unchecked(insecure, mirrors), outside);

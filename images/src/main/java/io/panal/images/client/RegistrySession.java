@@ -63,11 +63,11 @@ final class RegistrySession {
         });
     }
 
-    private interface Exchange {
+    private interface RequestSender {
         HttpResponse<InputStream> with(HttpRequest.Builder request) throws IOException;
     }
 
-    private HttpResponse<InputStream> authorized(Call call, Exchange exchange) throws IOException {
+    private HttpResponse<InputStream> authorized(Call call, RequestSender exchange) throws IOException {
         Optional<String> shown = login.header();
         HttpResponse<InputStream> response = exchange.with(request(call, shown));
         // A challenge names the server that gets the password, so the target of a redirect may not send one.

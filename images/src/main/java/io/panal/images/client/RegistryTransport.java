@@ -1,7 +1,7 @@
 package io.panal.images.client;
 
 import io.panal.images.outside.AddressRanges;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.outside.SettingsException;
 import io.panal.images.outside.WebClient;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class RegistryTransport implements AutoCloseable {
     private final WebClient web;
     private final Dialer dialer;
 
-    RegistryTransport(InsecureRegistries insecure, Outside outside) {
+    RegistryTransport(InsecureRegistries insecure, OutboundSettings outside) {
         web = new WebClient(outside, CONNECT_TIMEOUT);
         dialer = new Dialer(web, this::status, insecure);
     }

@@ -149,7 +149,7 @@ public final class Repository {
                 if (isFinal || attempt == PUSHES) {
                     throw failure;
                 }
-                Pauses.sleep(PAUSE.multipliedBy(attempt));
+                RetryDelays.sleep(PAUSE.multipliedBy(attempt));
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.panal.images.debian;
 
 import io.panal.images.manifest.Platform;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +70,7 @@ record HostProgram(List<String> words) {
         Path complaints = Files.createTempFile("panal", ".err");
         try {
             ProcessBuilder builder = new ProcessBuilder(words).redirectOutput(target);
-            builder.environment().putAll(Outside.ofProcess().variables());
+            builder.environment().putAll(OutboundSettings.ofProcess().variables());
             builder.environment().put("LC_ALL", "C");
             builder.environment().put("DEBIAN_FRONTEND", "noninteractive");
             builder.redirectError(complaints.toFile());

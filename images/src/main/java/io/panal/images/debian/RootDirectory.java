@@ -94,12 +94,12 @@ final class RootDirectory {
 
     /// The latest modification time of the packages' files, in seconds since 1970.
     long newest() throws IOException {
-        NewestFile newest = new NewestFile();
+        LatestModificationVisitor newest = new LatestModificationVisitor();
         Files.walkFileTree(root, newest);
         return newest.seconds;
     }
 
-    private static final class NewestFile extends SimpleFileVisitor<Path> {
+    private static final class LatestModificationVisitor extends SimpleFileVisitor<Path> {
         private long seconds;
 
         @Override

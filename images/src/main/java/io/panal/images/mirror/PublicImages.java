@@ -31,15 +31,15 @@ public final class PublicImages implements Upstream {
 
     private final RegistryClient client;
     private final Path cache;
-    private final Room room;
+    private final MirrorDiskLimits room;
     private final InstantSource clock;
-    private final Map<String, Known> known = new ConcurrentHashMap<>();
+    private final Map<String, CachedTag> known = new ConcurrentHashMap<>();
     private volatile Instant silentUntil = Instant.MIN;
 
-    private record Known(Optional<Digest> digest, Instant until) {}
+    private record CachedTag(Optional<Digest> digest, Instant until) {}
 
     /// @param cache the directory for images built from packages
-    public PublicImages(RegistryClient client, Path cache, Room room, InstantSource clock) {
+    public PublicImages(RegistryClient client, Path cache, MirrorDiskLimits room, InstantSource clock) {
         this.room = room;
         this.client = client;
         this.cache = cache;
@@ -50,7 +50,7 @@ public final class PublicImages implements Upstream {
     public void bring(String registry, String path, String tag, boolean isHere) throws IOException {
         Instant now = clock.instant();
         String key = path + ":" + tag;
-        Known last = known.get(key);
+        CachedTag last = known.get(key);
         // Images that users pushed stay as they are, even if the public registry has another image with the same
         // name.
         if ((last != null && now.isBefore(last.until)) || (isHere && !path.startsWith("library/"))) {
@@ -61,7 +61,7 @@ public final class PublicImages implements Upstream {
             try {
                 Reference there = new Reference(Reference.DEFAULT_DOMAIN, path, Optional.of(tag), Optional.empty());
                 Optional<Digest> digest = copy(there, here, last == null ? Optional.empty() : last.digest);
-                known.put(key, new Known(digest, now.plus(CACHE_VALIDITY)));
+                known.put(key, new CachedTag(digest, now.plus(CACHE_VALIDITY)));
                 return;
             } catch (RegistryException silent) {
                 if (silent.kind() != RegistryException.Kind.UNREACHABLE) {

@@ -41,11 +41,11 @@ public final class WebClient implements AutoCloseable {
     private static final int PROXY_WANTS_LOGIN = 407;
     private static final String TUNNEL_REFUSED = "Tunnel failed, got: ";
 
-    private final Outside outside;
+    private final OutboundSettings outside;
     private final Proxies proxies;
     private final Duration connecting;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final Map<Route, Client> clients = new HashMap<>();
+    private final Map<ClientKey, CachedClient> clients = new HashMap<>();
 
     /// Whom a request trusts, and who it says that it is.
     ///
@@ -59,12 +59,12 @@ public final class WebClient implements AutoCloseable {
     /// Requests of one route share connections.
     ///
     /// @param directory empty if it has no files, so that the number of routes does not grow with the registries
-    private record Route(Optional<ProxyServer> proxy, Optional<Path> directory, boolean isChecked) {}
+    private record ClientKey(Optional<ProxyServer> proxy, Optional<Path> directory, boolean isChecked) {}
 
-    private record Client(List<CertificateFile> system, RegistryCertificates ofRegistry, HttpClient http) {}
+    private record CachedClient(List<CertificateFile> system, RegistryCertificates ofRegistry, HttpClient http) {}
 
     /// @param connecting timeout for a connection and its handshake
-    public WebClient(Outside outside, Duration connecting) {
+    public WebClient(OutboundSettings outside, Duration connecting) {
         this.outside = outside;
         this.proxies = outside.proxies();
         this.connecting = connecting;
@@ -187,15 +187,15 @@ public final class WebClient implements AutoCloseable {
         RegistryCertificates ofRegistry =
                 directory.isEmpty() ? RegistryCertificates.NONE : RegistryCertificates.in(directory.get());
         List<CertificateFile> system = trust.isChecked() ? outside.authorities().files() : List.of();
-        var route = new Route(
+        var route = new ClientKey(
                 proxy, ofRegistry.equals(RegistryCertificates.NONE) ? Optional.empty() : directory, trust.isChecked());
         synchronized (clients) {
-            Client known = clients.get(route);
+            CachedClient known = clients.get(route);
             if (known == null
                     || !known.system().equals(system)
                     || !known.ofRegistry().equals(ofRegistry)) {
                 // The former client finishes its requests, and ends when the garbage collector finds it.
-                known = new Client(system, ofRegistry, build(route, context(route, system, ofRegistry)));
+                known = new CachedClient(system, ofRegistry, build(route, context(route, system, ofRegistry)));
                 clients.put(route, known);
             }
             return known.http();
@@ -211,11 +211,11 @@ public final class WebClient implements AutoCloseable {
             roots.addAll(file.authorities());
         }
         return build(
-                new Route(proxies.server(server), Optional.empty(), true),
+                new ClientKey(proxies.server(server), Optional.empty(), true),
                 TlsContexts.of(Optional.empty(), new ServerTrust(List.copyOf(roots))));
     }
 
-    private static SSLContext context(Route route, List<CertificateFile> system, RegistryCertificates ofRegistry)
+    private static SSLContext context(ClientKey route, List<CertificateFile> system, RegistryCertificates ofRegistry)
             throws IOException {
         if (!route.isChecked()) {
             return TlsContexts.of(ofRegistry.keys(), TlsContexts.trustingAnyone());
@@ -230,7 +230,7 @@ public final class WebClient implements AutoCloseable {
         return TlsContexts.of(ofRegistry.keys(), new ServerTrust(List.copyOf(roots)));
     }
 
-    private HttpClient build(Route route, SSLContext context) throws IOException {
+    private HttpClient build(ClientKey route, SSLContext context) throws IOException {
         if (route.proxy().isPresent() && !route.proxy().get().scheme().equals("http")) {
             throw new SettingsException("Panal cannot use the proxy %s by %s: name one that begins with http://"
                     .formatted(route.proxy().get(), route.proxy().get().scheme()));

@@ -37,7 +37,7 @@ public final class Webhooks {
             return unreached("its secret contains no address that begins with http:// or https://");
         }
         String host = request.uri().getHost();
-        try (var client = new WebClient(Outside.ofProcess(), TIMEOUT)) {
+        try (var client = new WebClient(OutboundSettings.ofProcess(), TIMEOUT)) {
             HttpResponse<InputStream> response = client.send(
                     request, WebClient.Trust.SYSTEM, HttpResponse.BodyHandlers.ofInputStream(), () -> false);
             response.body().close();

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /// Content in the registry's own files.
 ///
 /// @param root a directory with a directory for each algorithm
-public record ContentFiles(Path root) implements Content {
+public record ContentFiles(Path root) implements RegistryContent {
     @Override
     public Path file(Digest digest) {
         return root.resolve(digest.algorithm())
@@ -18,7 +18,7 @@ public record ContentFiles(Path root) implements Content {
 
     @Override
     public void keep(Path draft, Digest digest) throws IOException {
-        Disk.publish(draft, file(digest));
+        RegistryFiles.publish(draft, file(digest));
     }
 
     @Override

@@ -31,17 +31,17 @@ final class RegistryRoutes implements Handler {
     private static final Pattern OWN_HOST = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
 
     private final RegistryStorage storage;
-    private final Blobs blobs;
-    private final Arrivals arrivals;
+    private final BlobEndpoints blobs;
+    private final MirrorFetcher arrivals;
     private final List<Route> routes;
     private final Optional<PushPermits> permits;
 
     /// @param permits empty if everybody may write
-    RegistryRoutes(RegistryStorage storage, Arrivals arrivals, Optional<PushPermits> permits) {
+    RegistryRoutes(RegistryStorage storage, MirrorFetcher arrivals, Optional<PushPermits> permits) {
         this.permits = permits;
         this.storage = storage;
         this.arrivals = arrivals;
-        this.blobs = new Blobs(storage);
+        this.blobs = new BlobEndpoints(storage);
         // The first match counts. Repository names may contain any of these words, so longer endings come first.
         this.routes = List.of(
                 new Route("/v2/?()()", this::hello),
@@ -172,7 +172,7 @@ final class RegistryRoutes implements Handler {
         if (isTag && !Reference.isTag(selector)) {
             throw new RegistryFailure(RegistryFailure.Code.TAG_INVALID, selector);
         }
-        Digest digest = isTag ? Digest.of(bytes) : Blobs.digest(selector);
+        Digest digest = isTag ? Digest.of(bytes) : BlobEndpoints.digest(selector);
         if (!digest.matches(digest.hasher().digest(bytes))) {
             throw new RegistryFailure(RegistryFailure.Code.DIGEST_INVALID, selector);
         }
@@ -201,7 +201,7 @@ final class RegistryRoutes implements Handler {
         switch (exchange.method()) {
             case "GET" -> blobs.progress(exchange, name, id);
             case "PATCH" -> blobs.append(exchange, name, id);
-            case "PUT" -> blobs.commit(exchange, name, id, Blobs.digest(exchange.parameter("digest")));
+            case "PUT" -> blobs.commit(exchange, name, id, BlobEndpoints.digest(exchange.parameter("digest")));
             case "DELETE" -> {
                 storage.uploads().cancel(id);
                 exchange.respond(204, Map.of());
@@ -211,7 +211,7 @@ final class RegistryRoutes implements Handler {
     }
 
     private void blob(RegistryExchange exchange, String name, String text) throws IOException, RegistryFailure {
-        Digest digest = Blobs.digest(text);
+        Digest digest = BlobEndpoints.digest(text);
         switch (exchange.method()) {
             case "GET", "HEAD" -> blobs.read(exchange, name, digest);
             case "DELETE" -> {
@@ -224,7 +224,7 @@ final class RegistryRoutes implements Handler {
 
     private void referrers(RegistryExchange exchange, String name, String text) throws IOException, RegistryFailure {
         only(exchange, "GET");
-        Digest subject = Blobs.digest(text);
+        Digest subject = BlobEndpoints.digest(text);
         String requested = exchange.parameter("artifactType");
         List<Map<String, Object>> descriptors = storage.listReferrers(name, subject).stream()
                 .filter(one -> requested.isEmpty() || one.artifactType().equals(requested))

@@ -20,7 +20,7 @@ public final class RegistryServer implements AutoCloseable {
 
     private final PushPermits permits = new PushPermits();
     private final RegistryStorage storage;
-    private final Arrivals arrivals;
+    private final MirrorFetcher arrivals;
     private final HttpServer server;
     private final InetSocketAddress address;
 
@@ -28,7 +28,7 @@ public final class RegistryServer implements AutoCloseable {
             InetSocketAddress requested, RegistryStorage storage, Upstream upstream, boolean isRestricted)
             throws IOException {
         this.storage = storage;
-        arrivals = new Arrivals(storage, upstream);
+        arrivals = new MirrorFetcher(storage, upstream);
         var routes = new RegistryRoutes(storage, arrivals, isRestricted ? Optional.of(permits) : Optional.empty());
         server = new HttpServer(routes, ClientLimits.standard(), HEADERS);
         try {
@@ -51,7 +51,7 @@ public final class RegistryServer implements AutoCloseable {
     /// Starts a registry as a mirror of `upstream`.
     public static RegistryServer start(InetSocketAddress address, Path directory, Upstream upstream)
             throws IOException {
-        Content content = new ContentFiles(directory.resolve("blobs"));
+        RegistryContent content = new ContentFiles(directory.resolve("blobs"));
         return new RegistryServer(address, RegistryStorage.open(directory, content), upstream, false);
     }
 
@@ -59,7 +59,7 @@ public final class RegistryServer implements AutoCloseable {
     ///
     /// @param directory the directory for names and uploads
     public static RegistryServer restricted(
-            InetSocketAddress address, Path directory, Content content, Upstream upstream) throws IOException {
+            InetSocketAddress address, Path directory, RegistryContent content, Upstream upstream) throws IOException {
         return new RegistryServer(address, RegistryStorage.open(directory, content), upstream, true);
     }
 

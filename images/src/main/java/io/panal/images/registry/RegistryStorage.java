@@ -7,7 +7,7 @@ import io.panal.images.reference.Digest;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.kernel.system.FileTrees;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,26 +26,26 @@ import java.util.stream.Stream;
 
 /// Repositories on disk.
 ///
-/// [Content] is stored by digest, once for all repositories. `repositories/NAME/` contains links: `_blobs` and
-/// `_manifests` by digest, `_tags` by name, `_referrers` by subject. `uploads/` and `drafts/` contain incomplete
-/// files. Parts of repository names never begin with an underscore, so they cannot collide with these.
+/// [RegistryContent] is stored by digest, once for all repositories. `repositories/NAME/` contains links: `_blobs`
+/// and `_manifests` by digest, `_tags` by name, `_referrers` by subject. `uploads/` and `drafts/` contain
+/// incomplete files. Parts of repository names never begin with an underscore, so they cannot collide with these.
 final class RegistryStorage {
     private static final Duration UPLOAD_AGE = Duration.ofDays(7);
 
     private final Path root;
-    private final Content content;
+    private final RegistryContent content;
     private final Uploads uploads;
     /// Held in shared mode to add links to content, exclusively to remove content.
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-    private RegistryStorage(Path root, Content content) {
+    private RegistryStorage(Path root, RegistryContent content) {
         this.root = root;
         this.content = content;
         this.uploads = new Uploads(root.resolve("uploads"));
     }
 
     /// Opens or creates a directory. Deletes old drafts; uploads can continue.
-    static RegistryStorage open(Path root, Content content) throws IOException {
+    static RegistryStorage open(Path root, RegistryContent content) throws IOException {
         FileTrees.delete(root.resolve("drafts"));
         for (String part : List.of("drafts", "uploads", "repositories")) {
             Files.createDirectories(root.resolve(part));
@@ -72,7 +72,7 @@ final class RegistryStorage {
     ///
     /// @return whether the other repository has it
     boolean mount(String repository, String from, Digest digest) throws IOException {
-        try (var _ = Held.lock(lock.readLock())) {
+        try (var _ = HeldLock.lock(lock.readLock())) {
             if (!Files.exists(blobLink(from, digest)) || !Files.exists(content.file(digest))) {
                 return false;
             }
@@ -86,7 +86,7 @@ final class RegistryStorage {
     /// @throws RegistryFailure if its content does not match the digest; the upload is deleted then
     void commit(String repository, String upload, Digest digest) throws IOException, RegistryFailure {
         uploads.finish(upload, digest, draft -> {
-            try (var _ = Held.lock(lock.readLock())) {
+            try (var _ = HeldLock.lock(lock.readLock())) {
                 content.keep(draft, digest);
                 link(blobLink(repository, digest), "");
             }
@@ -100,7 +100,7 @@ final class RegistryStorage {
     }
 
     private void unlinkBlob(String repository, Digest digest) throws IOException {
-        try (var _ = Held.lock(lock.writeLock())) {
+        try (var _ = HeldLock.lock(lock.writeLock())) {
             Files.deleteIfExists(blobLink(repository, digest));
             dropUnlinked(digest);
         }
@@ -137,10 +137,10 @@ final class RegistryStorage {
 
     /// Stores a manifest whose parts all exist, and sets the tag if it was uploaded with one.
     void put(String repository, String selector, Manifest manifest, Digest digest) throws IOException, RegistryFailure {
-        try (var _ = Held.lock(lock.readLock())) {
+        try (var _ = HeldLock.lock(lock.readLock())) {
             checkParts(repository, manifest);
             if (!Files.exists(manifestLink(repository, digest)) || !Files.exists(content.file(digest))) {
-                content.keep(Disk.draft(manifest.bytes().toArray(), drafts()), digest);
+                content.keep(RegistryFiles.draft(manifest.bytes().toArray(), drafts()), digest);
             }
             link(manifestLink(repository, digest), manifest.descriptor().mediaType());
             Descriptor subject = manifest.subject().orElse(null);
@@ -177,13 +177,13 @@ final class RegistryStorage {
     /// Removes a tag, or a manifest by digest with all its tags.
     void deleteManifest(String repository, String selector) throws IOException, RegistryFailure {
         Manifest manifest = manifest(repository, selector);
-        try (var _ = Held.lock(lock.writeLock())) {
+        try (var _ = HeldLock.lock(lock.writeLock())) {
             if (Reference.isTag(selector)) {
                 Files.deleteIfExists(tags(repository).resolve(selector));
                 return;
             }
             Digest digest = resolve(repository, selector);
-            for (String tag : Disk.names(tags(repository))) {
+            for (String tag : RegistryFiles.names(tags(repository))) {
                 if (Files.readString(tags(repository).resolve(tag)).equals(selector)) {
                     Files.deleteIfExists(tags(repository).resolve(tag));
                 }
@@ -202,7 +202,7 @@ final class RegistryStorage {
         if (!Files.isDirectory(manifests(repository))) {
             throw new RegistryFailure(RegistryFailure.Code.NAME_UNKNOWN, repository);
         }
-        return Disk.names(tags(repository));
+        return RegistryFiles.names(tags(repository));
     }
 
     /// All repositories that have a manifest, sorted.
@@ -225,7 +225,7 @@ final class RegistryStorage {
     /// The attachments of a manifest, as descriptors (OCI referrers).
     List<Manifest> listReferrers(String repository, Digest subject) throws IOException, RegistryFailure {
         List<Manifest> found = new ArrayList<>();
-        for (String name : Disk.names(referrers(repository, subject))) {
+        for (String name : RegistryFiles.names(referrers(repository, subject))) {
             found.add(manifest(repository, name.replace('-', ':')));
         }
         return found;
@@ -234,7 +234,7 @@ final class RegistryStorage {
     /// A manifest of a repository.
     ///
     /// @param isHeld whether a tag leads to it, an index contains it, or it is attached to another
-    private record Entry(Manifest manifest, Digest digest, boolean isHeld, Instant pushedAt) {
+    private record StoredManifest(Manifest manifest, Digest digest, boolean isHeld, Instant pushedAt) {
         Stream<Descriptor> blobs() {
             return manifest instanceof Manifest.Image image
                     ? Stream.concat(Stream.of(image.config()), image.layers().stream())
@@ -242,13 +242,13 @@ final class RegistryStorage {
         }
     }
 
-    private List<Entry> entries(String repository) throws IOException {
+    private List<StoredManifest> entries(String repository) throws IOException {
         Set<String> held = new HashSet<>();
-        for (String tag : Disk.names(tags(repository))) {
+        for (String tag : RegistryFiles.names(tags(repository))) {
             held.add(Files.readString(tags(repository).resolve(tag)));
         }
         Map<Digest, Manifest> all = new HashMap<>();
-        for (String name : Disk.names(manifests(repository))) {
+        for (String name : RegistryFiles.names(manifests(repository))) {
             try {
                 all.put(digest(name), manifest(repository, name.replace('-', ':')));
             } catch (RegistryFailure lost) {
@@ -265,11 +265,11 @@ final class RegistryStorage {
                 held.add(digest.toString());
             }
         });
-        List<Entry> entries = new ArrayList<>();
+        List<StoredManifest> entries = new ArrayList<>();
         for (var one : all.entrySet()) {
             Instant pushedAt = Files.getLastModifiedTime(manifestLink(repository, one.getKey()))
                     .toInstant();
-            entries.add(new Entry(
+            entries.add(new StoredManifest(
                     one.getValue(), one.getKey(), held.contains(one.getKey().toString()), pushedAt));
         }
         return entries;
@@ -287,7 +287,7 @@ final class RegistryStorage {
     List<ImageBudget.Image> images() throws IOException {
         List<ImageBudget.Image> images = new ArrayList<>();
         for (String repository : listRepositories()) {
-            for (Entry entry : entries(repository)) {
+            for (StoredManifest entry : entries(repository)) {
                 Map<String, Long> parts = new HashMap<>();
                 entry.blobs().forEach(blob -> parts.put(blob.digest().toString(), blob.size()));
                 images.add(new ImageBudget.Image(entry.digest().toString(), !entry.isHeld(), entry.pushedAt(), parts));
@@ -304,7 +304,7 @@ final class RegistryStorage {
         for (String repository : repositoriesWith("/_blobs/")) {
             Set<String> used = new HashSet<>();
             try {
-                for (Entry entry : entries(repository)) {
+                for (StoredManifest entry : entries(repository)) {
                     if (!entry.isHeld() && digests.contains(entry.digest().toString())) {
                         deleteManifest(repository, entry.digest().toString());
                         deleted.add(entry.digest().toString());
@@ -312,7 +312,7 @@ final class RegistryStorage {
                         entry.blobs().forEach(blob -> used.add(fileName(blob.digest())));
                     }
                 }
-                for (String name : Disk.names(repository(repository).resolve("_blobs"))) {
+                for (String name : RegistryFiles.names(repository(repository).resolve("_blobs"))) {
                     if (!used.contains(name)) {
                         unlinkBlob(repository, digest(name));
                     }
@@ -336,7 +336,7 @@ final class RegistryStorage {
 
     private void link(Path link, String content) throws IOException {
         if (!Files.exists(link) || !Files.readString(link).equals(content)) {
-            Disk.write(link, content.getBytes(StandardCharsets.UTF_8), drafts());
+            RegistryFiles.write(link, content.getBytes(StandardCharsets.UTF_8), drafts());
         }
     }
 

@@ -178,7 +178,7 @@ final class Uploads {
 
     /// Deletes uploads without new data since then.
     void dropOlderThan(Instant oldest) throws IOException {
-        for (String id : Disk.names(directory)) {
+        for (String id : RegistryFiles.names(directory)) {
             try {
                 if (Files.getLastModifiedTime(file(id)).toInstant().isBefore(oldest)) {
                     drop(id);

@@ -44,10 +44,10 @@ public interface ContentSink {
     void complete(PulledImage image, Consumer<PullProgress> progress) throws IOException;
 
     /// The content does not match its digest.
-    final class WrongBytes extends IOException {
+    final class DigestMismatchException extends IOException {
         private static final long serialVersionUID = 1;
 
-        public WrongBytes(String message) {
+        public DigestMismatchException(String message) {
             super(message);
         }
     }
@@ -62,7 +62,7 @@ public interface ContentSink {
 
         /// Checks the digest, and makes the content durable and visible.
         ///
-        /// @throws WrongBytes if the content does not match the digest
+        /// @throws DigestMismatchException if the content does not match the digest
         void commit() throws IOException;
 
         /// Deletes the written bytes because they are wrong. The next writer begins at zero.

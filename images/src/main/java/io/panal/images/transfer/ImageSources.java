@@ -1,7 +1,7 @@
 package io.panal.images.transfer;
 
 import io.panal.images.client.Access;
-import io.panal.images.client.Pauses;
+import io.panal.images.client.RetryDelays;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryException;
 import io.panal.images.client.Repository;
@@ -30,12 +30,12 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
     }
 
     /// The work to do with the repository.
-    interface Use<T> {
+    interface RepositoryOperation<T> {
         T of(Repository repository) throws IOException;
     }
 
     /// The result from the first source that has the image. If none has it, the registry's own error.
-    <T> T first(Use<T> use) throws IOException {
+    <T> T first(RepositoryOperation<T> use) throws IOException {
         for (Repository mirror : client.mirrors(order.name())) {
             try {
                 return runWatched(mirror, use);
@@ -67,7 +67,7 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
                         .formatted(order.name(), mirror.name().domain(), reason.getMessage()));
     }
 
-    private <T> T runWatched(Repository mirror, Use<T> use) throws IOException {
+    private <T> T runWatched(Repository mirror, RepositoryOperation<T> use) throws IOException {
         long began = System.nanoTime();
         for (int refusals = 0; ; ) {
             long asked = System.nanoTime();
@@ -86,7 +86,7 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
                             "Waiting for the mirror to fetch or make this image (%d s)".formatted(waited.toSeconds())));
                 }
             }
-            Pauses.sleep(PAUSE);
+            RetryDelays.sleep(PAUSE);
         }
     }
 }

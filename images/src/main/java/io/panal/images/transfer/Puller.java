@@ -102,7 +102,7 @@ public final class Puller {
             return Optional.empty();
         }
         Optional<Digest> requested = order.name.digest();
-        try (var making = new MakingProgress(order.name.selector(), progress)) {
+        try (var making = new SubstituteBuildProgress(order.name.selector(), progress)) {
             return substitutes
                     .find(order.name, making::step)
                     .filter(found -> requested.isEmpty()
@@ -149,12 +149,12 @@ public final class Puller {
 
     /// The same; `progress` gets a line every few seconds while a mirror is fetching the image.
     public Origin registry(Order order, Consumer<PullProgress> progress) {
-        return new FromRegistry(new ImageSources(client, order, progress));
+        return new RegistryOrigin(new ImageSources(client, order, progress));
     }
 
     /// Pulls as [#pull(Order, Consumer)] does, from another origin.
     public PulledImage pull(Order order, Origin origin, Consumer<PullProgress> progress) throws IOException {
-        Consumer<PullProgress> one = new Orderly(progress)::accept;
+        Consumer<PullProgress> one = new SynchronizedProgress(progress)::accept;
         try {
             return new Pull(order, origin, one).run();
         } catch (RegistryException failure) {
@@ -213,7 +213,7 @@ public final class Puller {
     }
 
     /// Passes on one line at a time.
-    private record Orderly(Consumer<PullProgress> to) {
+    private record SynchronizedProgress(Consumer<PullProgress> to) {
         synchronized void accept(PullProgress line) {
             to.accept(line);
         }
@@ -327,8 +327,8 @@ public final class Puller {
                     to.accept(step(part, "Already exists"));
                     return;
                 }
-                ReportPace pace = new ReportPace(to, part.digest().brief(), "Downloading", part.size());
-                new Fetch(origin, part, pace::at).into(sink);
+                ProgressThrottle pace = new ProgressThrottle(to, part.digest().brief(), "Downloading", part.size());
+                new BlobDownload(origin, part, pace::at).into(sink);
                 origin.arrived(part);
                 to.accept(step(part, "Verifying Checksum"));
                 to.accept(step(part, "Download complete"));

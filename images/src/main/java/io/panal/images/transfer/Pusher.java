@@ -49,10 +49,10 @@ public final class Pusher {
     /// @return the tag's new target
     public Descriptor push(Order order, Consumer<PullProgress> progress) throws IOException {
         progress.accept(PullProgress.line("The push refers to repository [%s]".formatted(order.name.name())));
-        return new Push(order, new Orderly(progress)::accept).run();
+        return new Push(order, new SynchronizedProgress(progress)::accept).run();
     }
 
-    private record Orderly(Consumer<PullProgress> to) {
+    private record SynchronizedProgress(Consumer<PullProgress> to) {
         synchronized void accept(PullProgress line) {
             to.accept(line);
         }
@@ -139,7 +139,7 @@ public final class Pusher {
                 to.accept(PullProgress.step(id, "Layer already exists"));
                 return;
             }
-            ReportPace pace = new ReportPace(to, id, "Pushing", blob.size());
+            ProgressThrottle pace = new ProgressThrottle(to, id, "Pushing", blob.size());
             Reference from = order.sibling.orElse(null);
             if (from == null) {
                 repository.push(blob, offset -> source.open(blob.digest(), offset), pace::at);

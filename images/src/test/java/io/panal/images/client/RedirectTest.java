@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.panal.images.manifest.Descriptor;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.reference.Reference;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,7 +117,7 @@ class RedirectTest {
             exchange.sendResponseHeaders(exchange.getRequestHeaders().containsKey("Authorization") ? 200 : status, 0);
             exchange.getResponseBody().write(body);
         });
-        try (var client = new RegistryClient("panal-test", List.of(), List.of(), Outside.direct())) {
+        try (var client = new RegistryClient("panal-test", List.of(), List.of(), OutboundSettings.direct())) {
             Reference name =
                     Reference.parse("127.0.0.1:" + registry.getAddress().getPort() + "/web");
             Reference plain = Reference.parse("127.0.0.1:" + inner.getAddress().getPort() + "/web");

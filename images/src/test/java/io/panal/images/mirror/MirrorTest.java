@@ -10,7 +10,7 @@ import io.panal.images.client.RegistryCredentials;
 import io.panal.images.client.RegistryException;
 import io.panal.images.manifest.Manifest;
 import io.panal.images.manifest.MediaType;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.images.registry.RegistryServer;
@@ -40,7 +40,7 @@ class MirrorTest {
     private static final InetSocketAddress ANYWHERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     /// Made before this class's plain HTTP client, which would fix the JDK's settings for all later tests.
-    private static final Outside DIRECT = Outside.direct();
+    private static final OutboundSettings DIRECT = OutboundSettings.direct();
 
     @TempDir
     Path directory;

@@ -218,7 +218,7 @@ class CompanyRegistryTest {
         environment.put("SSL_CERT_FILE", host + "/bundle.pem");
         environment.put("SSL_CERT_DIR", host + "/first:" + host + "/second");
         var client = new RegistryClient(
-                "panal-test", List.of(), List.of(), new Outside(environment, host.resolve("certs.d")));
+                "panal-test", List.of(), List.of(), new OutboundSettings(environment, host.resolve("certs.d")));
         opened.add(client);
         return client;
     }
@@ -314,12 +314,12 @@ class CompanyRegistryTest {
         return head.toString();
     }
 
-    private interface Work {
+    private interface SocketTask {
         void run() throws IOException;
     }
 
     /// The work ends when its socket closes.
-    private static void background(Work work) {
+    private static void background(SocketTask work) {
         Thread.ofVirtual().start(new FutureTask<>(() -> {
             work.run();
             return true;

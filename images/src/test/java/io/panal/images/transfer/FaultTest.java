@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.images.MemoryContent;
-import io.panal.images.Relay;
+import io.panal.images.FlakyTcpProxy;
 import io.panal.images.SampleImage;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
@@ -76,7 +76,7 @@ class FaultTest {
     @Test
     void aPullGoesOnWhereTheNetworkCutIt() throws Exception {
         push(direct());
-        try (Relay relay = new Relay(server.address(), 3, 700_000)) {
+        try (FlakyTcpProxy relay = new FlakyTcpProxy(server.address(), 3, 700_000)) {
             MemoryContent there = new MemoryContent();
             pull(reference(relay.host()), there);
             assertThat(relay.left()).isZero();
@@ -86,7 +86,7 @@ class FaultTest {
 
     @Test
     void aPushGoesOnWhereTheNetworkCutIt() throws Exception {
-        try (Relay relay = new Relay(server.address(), 3, 700_000)) {
+        try (FlakyTcpProxy relay = new FlakyTcpProxy(server.address(), 3, 700_000)) {
             push(reference(relay.host()));
             assertThat(relay.left()).isZero();
         }

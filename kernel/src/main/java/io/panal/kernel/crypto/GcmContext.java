@@ -15,17 +15,17 @@ final class GcmContext {
     private static final int SET_TAG = 0x11;
     private static final int TAG_BYTES = 16;
 
-    private static final MethodHandle NEW = Library.function("EVP_CIPHER_CTX_new", FunctionDescriptor.of(ADDRESS));
+    private static final MethodHandle NEW = LibCrypto.function("EVP_CIPHER_CTX_new", FunctionDescriptor.of(ADDRESS));
     private static final MethodHandle FREE =
-            Library.function("EVP_CIPHER_CTX_free", FunctionDescriptor.ofVoid(ADDRESS));
-    private static final MethodHandle INIT = Library.function(
+            LibCrypto.function("EVP_CIPHER_CTX_free", FunctionDescriptor.ofVoid(ADDRESS));
+    private static final MethodHandle INIT = LibCrypto.function(
             "EVP_CipherInit_ex",
             FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, JAVA_INT));
-    private static final MethodHandle UPDATE = Library.function(
+    private static final MethodHandle UPDATE = LibCrypto.function(
             "EVP_CipherUpdate", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, JAVA_INT));
     private static final MethodHandle FINAL =
-            Library.function("EVP_CipherFinal_ex", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS));
-    private static final MethodHandle CONTROL = Library.function(
+            LibCrypto.function("EVP_CipherFinal_ex", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS));
+    private static final MethodHandle CONTROL = LibCrypto.function(
             "EVP_CIPHER_CTX_ctrl", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
 
     private static final MemorySegment AES_128 = algorithm("EVP_aes_128_gcm");
@@ -41,7 +41,7 @@ final class GcmContext {
         try {
             context = ((MemorySegment) NEW.invokeExact()).reinterpret(Arena.ofAuto(), GcmContext::free);
         } catch (Throwable impossible) {
-            throw Library.broken(impossible);
+            throw LibCrypto.broken(impossible);
         }
     }
 
@@ -49,16 +49,16 @@ final class GcmContext {
         try {
             FREE.invokeExact(context);
         } catch (Throwable impossible) {
-            throw Library.broken(impossible);
+            throw LibCrypto.broken(impossible);
         }
     }
 
     private static MemorySegment algorithm(String name) {
         try {
             return (MemorySegment)
-                    Library.function(name, FunctionDescriptor.of(ADDRESS)).invokeExact();
+                    LibCrypto.function(name, FunctionDescriptor.of(ADDRESS)).invokeExact();
         } catch (Throwable impossible) {
-            throw Library.broken(impossible);
+            throw LibCrypto.broken(impossible);
         }
     }
 
@@ -82,10 +82,10 @@ final class GcmContext {
 
     private void init(MemorySegment algorithm, MemorySegment key, byte[] nonce, int direction) {
         try {
-            Library.check("EVP_CipherInit_ex", (int) INIT.invokeExact(
+            LibCrypto.check("EVP_CipherInit_ex", (int) INIT.invokeExact(
                     context, algorithm, MemorySegment.NULL, key, MemorySegment.ofArray(nonce), direction));
         } catch (Throwable impossible) {
-            throw Library.broken(impossible);
+            throw LibCrypto.broken(impossible);
         }
     }
 
@@ -96,14 +96,14 @@ final class GcmContext {
 
     private void update(MemorySegment input, MemorySegment output) {
         try {
-            for (long done = 0; done < input.byteSize(); done += Library.PIECE) {
-                int length = (int) Math.min(Library.PIECE, input.byteSize() - done);
+            for (long done = 0; done < input.byteSize(); done += LibCrypto.PIECE) {
+                int length = (int) Math.min(LibCrypto.PIECE, input.byteSize() - done);
                 MemorySegment into = output.byteSize() == 0 ? MemorySegment.NULL : output.asSlice(done, length);
-                Library.check("EVP_CipherUpdate", (int)
+                LibCrypto.check("EVP_CipherUpdate", (int)
                         UPDATE.invokeExact(context, into, written, input.asSlice(done, length), length));
             }
         } catch (Throwable impossible) {
-            throw Library.broken(impossible);
+            throw LibCrypto.broken(impossible);
         }
     }
 
@@ -112,11 +112,11 @@ final class GcmContext {
         long length = input.byteSize();
         update(withoutOverlap(input, output), output.asSlice(0, length));
         try {
-            Library.check("EVP_CipherFinal_ex", (int) FINAL.invokeExact(context, output.asSlice(length), written));
-            Library.check("EVP_CTRL_GCM_GET_TAG", (int)
+            LibCrypto.check("EVP_CipherFinal_ex", (int) FINAL.invokeExact(context, output.asSlice(length), written));
+            LibCrypto.check("EVP_CTRL_GCM_GET_TAG", (int)
                     CONTROL.invokeExact(context, GET_TAG, TAG_BYTES, output.asSlice(length)));
         } catch (Throwable impossible) {
-            throw Library.broken(impossible);
+            throw LibCrypto.broken(impossible);
         }
     }
 
@@ -127,7 +127,7 @@ final class GcmContext {
         MemorySegment tag = MemorySegment.ofArray(input.asSlice(length).toArray(JAVA_BYTE));
         update(withoutOverlap(input, output).asSlice(0, length), output);
         try {
-            Library.check("EVP_CTRL_GCM_SET_TAG", (int) CONTROL.invokeExact(context, SET_TAG, TAG_BYTES, tag));
+            LibCrypto.check("EVP_CTRL_GCM_SET_TAG", (int) CONTROL.invokeExact(context, SET_TAG, TAG_BYTES, tag));
             // EVP_CipherFinal_ex writes nothing for GCM, but needs a valid pointer.
             boolean isRight = (int) FINAL.invokeExact(context, tag, written) == 1;
             if (!isRight) {
@@ -135,7 +135,7 @@ final class GcmContext {
             }
             return isRight;
         } catch (Throwable impossible) {
-            throw Library.broken(impossible);
+            throw LibCrypto.broken(impossible);
         }
     }
 

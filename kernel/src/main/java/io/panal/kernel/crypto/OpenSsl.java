@@ -21,7 +21,7 @@ public final class OpenSsl extends Provider {
     ///
     /// @return whether this host has it
     public static boolean use() {
-        return Library.isInstalled() && Security.insertProviderAt(new OpenSsl(), 1) != 0;
+        return LibCrypto.isInstalled() && Security.insertProviderAt(new OpenSsl(), 1) != 0;
     }
 
     private static final class Algorithm extends Service {

@@ -8,7 +8,7 @@ import java.security.MessageDigestSpi;
 final class Sha256 extends MessageDigestSpi implements Cloneable {
     private static final int HASH_BYTES = 32;
 
-    private int[] state = new int[Library.Hash.STATE_WORDS];
+    private int[] state = new int[LibCrypto.Hash.STATE_WORDS];
 
     Sha256() {
         engineReset();
@@ -21,7 +21,7 @@ final class Sha256 extends MessageDigestSpi implements Cloneable {
 
     @Override
     protected void engineReset() {
-        Library.Hash.begin(state);
+        LibCrypto.Hash.begin(state);
     }
 
     @Override
@@ -31,19 +31,19 @@ final class Sha256 extends MessageDigestSpi implements Cloneable {
 
     @Override
     protected void engineUpdate(byte[] input, int offset, int length) {
-        Library.Hash.add(state, MemorySegment.ofArray(input).asSlice(offset, length));
+        LibCrypto.Hash.add(state, MemorySegment.ofArray(input).asSlice(offset, length));
     }
 
     @Override
     protected void engineUpdate(ByteBuffer input) {
-        Library.Hash.add(state, MemorySegment.ofBuffer(input));
+        LibCrypto.Hash.add(state, MemorySegment.ofBuffer(input));
         input.position(input.limit());
     }
 
     @Override
     protected byte[] engineDigest() {
         byte[] hash = new byte[HASH_BYTES];
-        Library.Hash.end(state, hash);
+        LibCrypto.Hash.end(state, hash);
         engineReset();
         return hash;
     }

@@ -86,7 +86,7 @@ public final class TlsContexts {
     /// Accepts any certificate. Only for users who have asked for that: insecure registries, and `--tls` without
     /// `--tlsverify`; and for a server that looks each client's key up.
     public static TrustManager trustingAnyone() {
-        return new Anyone();
+        return new TrustAll();
     }
 
     /// The default type PKCS12 would encrypt the key in ten thousand rounds, which takes longer than a handshake.
@@ -96,7 +96,7 @@ public final class TlsContexts {
         return store;
     }
 
-    private static final class Anyone extends X509ExtendedTrustManager {
+    private static final class TrustAll extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
 

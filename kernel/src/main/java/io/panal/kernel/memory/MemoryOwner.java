@@ -20,7 +20,7 @@ public record MemoryOwner(String name, int percentMax, boolean isUser) {
     }
 
     /// Work whose claims are charged to one owner.
-    public interface Work<T> {
+    public interface ChargedOperation<T> {
         T run() throws IOException, InterruptedException;
     }
 
@@ -41,7 +41,7 @@ public record MemoryOwner(String name, int percentMax, boolean isUser) {
     }
 
     /// Runs work with this owner as the [#current] one.
-    public <T> T call(Work<T> work) throws IOException, InterruptedException {
+    public <T> T call(ChargedOperation<T> work) throws IOException, InterruptedException {
         try {
             return bind().call(work::run);
         } catch (IOException | InterruptedException | RuntimeException failed) {

@@ -73,11 +73,11 @@ public final class LegacyIptables {
     /// What is cheap to read of a filter table, and differs after nearly every change.
     ///
     /// @param layout its size, where the chains INPUT and FORWARD end, and their policies
-    public record Shape(Nftables.Family family, List<Integer> layout) {}
+    public record TableFingerprint(Nftables.Family family, List<Integer> layout) {}
 
     /// The filter tables of the calling thread's namespace. Reading them does not create them.
-    public static List<Shape> shapesHere() throws IOException {
-        List<Shape> shapes = new ArrayList<>();
+    public static List<TableFingerprint> shapesHere() throws IOException {
+        List<TableFingerprint> shapes = new ArrayList<>();
         for (Family family : Family.values()) {
             Path names = Path.of("/proc/thread-self/net", family.names);
             if (Files.exists(names) && Files.readAllLines(names).contains(FILTER)) {
@@ -87,7 +87,7 @@ public final class LegacyIptables {
         return shapes;
     }
 
-    private static Shape shape(Family family) throws IOException {
+    private static TableFingerprint shape(Family family) throws IOException {
         int descriptor = Sockets.packetSocket(family.family.number());
         try {
             ByteBuffer info = ask(descriptor, family, GET_INFO, ByteBuffer.allocate(INFO_BYTES));
@@ -101,7 +101,7 @@ public final class LegacyIptables {
                 layout.add(policy);
                 layout.add(entries.getInt(policy + entries.getShort(policy + family.offsets) + TARGET_HEADER_BYTES));
             }
-            return new Shape(family.family, List.copyOf(layout));
+            return new TableFingerprint(family.family, List.copyOf(layout));
         } finally {
             SystemCalls.close(descriptor);
         }

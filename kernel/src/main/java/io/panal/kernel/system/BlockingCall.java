@@ -9,7 +9,7 @@ import java.util.concurrent.FutureTask;
 /// Runs a system call that may never return on a platform thread, so that its callers can stop waiting for it.
 public final class BlockingCall {
     /// Makes the call.
-    public interface Work {
+    public interface BlockingOperation {
         void run() throws IOException;
     }
 
@@ -17,7 +17,7 @@ public final class BlockingCall {
     private final FutureTask<Boolean> task;
     private final Thread thread;
 
-    private BlockingCall(String name, Work work) {
+    private BlockingCall(String name, BlockingOperation work) {
         task = new FutureTask<>(() -> {
             work.run();
             return true;
@@ -25,7 +25,7 @@ public final class BlockingCall {
         thread = Thread.ofPlatform().name(name).daemon().start(task);
     }
 
-    static BlockingCall start(String threadName, Work work) {
+    static BlockingCall start(String threadName, BlockingOperation work) {
         return new BlockingCall(threadName, work);
     }
 

@@ -66,7 +66,7 @@ public final class FileHandle implements Closeable {
 
     /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
     static final List<Class<?>> NEEDED_INSIDE =
-            List.of(Facts.class, Inode.class, Names.class, Content.class, OpenDescriptor.class, KernelException.class);
+            List.of(Facts.class, Inode.class, NameConsumer.class, ContentStream.class, OpenDescriptor.class, KernelException.class);
 
     private final int descriptor;
     private final Facts facts;
@@ -100,7 +100,7 @@ public final class FileHandle implements Closeable {
             long device, long number, int links, long allocatedBytes, long modifiedNanos, long changedNanos) {}
 
     /// Receives the names in a directory.
-    interface Names {
+    interface NameConsumer {
         void accept(byte[] name) throws IOException;
     }
 
@@ -213,7 +213,7 @@ public final class FileHandle implements Closeable {
         if (!facts.isRegular()) {
             throw new IOException("not a regular file");
         }
-        return new Content(open(DESCRIPTORS, bytes(descriptor), O_RDONLY_CLOEXEC, 0), facts.sizeBytes());
+        return new ContentStream(open(DESCRIPTORS, bytes(descriptor), O_RDONLY_CLOEXEC, 0), facts.sizeBytes());
     }
 
     /// The target of a symbolic link.
@@ -285,7 +285,7 @@ public final class FileHandle implements Closeable {
     }
 
     /// Lists a directory, one page at a time. A directory that is deleted meanwhile has no more names.
-    void list(Names names) throws IOException {
+    void list(NameConsumer names) throws IOException {
         try (Arena arena = Arena.ofConfined();
                 var open = new OpenDescriptor(open(descriptor, bytes("."), O_RDONLY_CLOEXEC, 0))) {
             MemorySegment page = arena.allocate(PAGE_BYTES, 8);
@@ -329,12 +329,12 @@ public final class FileHandle implements Closeable {
         SystemCalls.close(descriptor);
     }
 
-    private static final class Content extends BlockInput {
+    private static final class ContentStream extends BlockInput {
         private final int descriptor;
         private long left;
         private boolean isClosed;
 
-        Content(int descriptor, long sizeBytes) {
+        ContentStream(int descriptor, long sizeBytes) {
             this.descriptor = descriptor;
             this.left = sizeBytes;
         }

@@ -6,16 +6,16 @@ import java.io.InterruptedIOException;
 public final class Interrupts {
     private Interrupts() {}
 
-    public interface Work<E extends Exception> {
+    public interface InterruptibleAction<E extends Exception> {
         void run() throws E, InterruptedException;
     }
 
-    public interface Source<T, E extends Exception> {
+    public interface InterruptibleSupplier<T, E extends Exception> {
         T get() throws E, InterruptedException;
     }
 
     /// Returns when the work has ended or is interrupted.
-    public static <E extends Exception> void runOrReturn(Work<E> work) throws E {
+    public static <E extends Exception> void runOrReturn(InterruptibleAction<E> work) throws E {
         try {
             work.run();
         } catch (InterruptedException _) {
@@ -23,7 +23,7 @@ public final class Interrupts {
         }
     }
 
-    public static <E extends Exception> void runOrFail(Work<E> work, String message) throws E, InterruptedIOException {
+    public static <E extends Exception> void runOrFail(InterruptibleAction<E> work, String message) throws E, InterruptedIOException {
         try {
             work.run();
         } catch (InterruptedException _) {
@@ -31,7 +31,7 @@ public final class Interrupts {
         }
     }
 
-    public static <T, E extends Exception> T callOrFail(Source<T, E> source, String message)
+    public static <T, E extends Exception> T callOrFail(InterruptibleSupplier<T, E> source, String message)
             throws E, InterruptedIOException {
         try {
             return source.get();

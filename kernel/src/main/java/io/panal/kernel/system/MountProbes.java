@@ -34,7 +34,7 @@ public final class MountProbes {
     /// Runs the work that mounts `target`, or waits for the work that already does so.
     ///
     /// @throws IOException if the work fails, or has taken 20 seconds; it then goes on, and may still succeed
-    public static void mount(Path target, BlockingCall.Work work) throws IOException {
+    public static void mount(Path target, BlockingCall.BlockingOperation work) throws IOException {
         runOrJoin(MOUNTS, target, work);
     }
 
@@ -53,7 +53,7 @@ public final class MountProbes {
                 .toList();
     }
 
-    private static void runOrJoin(Map<Path, BlockingCall> pending, Path path, BlockingCall.Work work)
+    private static void runOrJoin(Map<Path, BlockingCall> pending, Path path, BlockingCall.BlockingOperation work)
             throws IOException {
         BlockingCall call = pending.computeIfAbsent(
                 path,

@@ -18,7 +18,7 @@ public record NetworkNamespace(Path path) {
 
     /// Work to do inside a namespace.
     @FunctionalInterface
-    public interface Work<T> {
+    public interface NamespaceAction<T> {
         T run() throws IOException;
     }
 
@@ -44,7 +44,7 @@ public record NetworkNamespace(Path path) {
     /// Creates a namespace that exists until [#remove], and does work inside it. `path` becomes its bind mount.
     ///
     /// If the work fails, the namespace is removed. The directory of `path` must exist.
-    public static <T> T create(Path path, Work<T> work) throws IOException {
+    public static <T> T create(Path path, NamespaceAction<T> work) throws IOException {
         return SingleUseThread.run(() -> {
             SystemCalls.forbidNewThreads();
             SystemCalls.newNetworkNamespace();
@@ -60,7 +60,7 @@ public record NetworkNamespace(Path path) {
     }
 
     /// Does work in a new namespace, which ends with the work.
-    public static <T> T inTemporary(Work<T> work) throws IOException {
+    public static <T> T inTemporary(NamespaceAction<T> work) throws IOException {
         return SingleUseThread.run(() -> {
             SystemCalls.forbidNewThreads();
             SystemCalls.newNetworkNamespace();
@@ -69,7 +69,7 @@ public record NetworkNamespace(Path path) {
     }
 
     /// Does work inside the namespace.
-    public <T> T enter(Work<T> work) throws IOException {
+    public <T> T enter(NamespaceAction<T> work) throws IOException {
         if (path.equals(SELF)) {
             return work.run();
         }

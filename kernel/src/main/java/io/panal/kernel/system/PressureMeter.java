@@ -37,7 +37,7 @@ public final class PressureMeter {
     /// The state of all processors of the kernel.
     ///
     /// @param runnable the threads that run or wait to run at this moment
-    public record Processors(long idleNanos, long runnable) {}
+    public record CpuState(long idleNanos, long runnable) {}
 
     public PressureMeter() {
         this("/sys/fs/cgroup", "/proc");
@@ -110,13 +110,13 @@ public final class PressureMeter {
         }
     }
 
-    public Processors processors() throws IOException {
+    public CpuState processors() throws IOException {
         long _ = files.number(proc + "/stat", "cpu ");
         // proc_stat(5): the columns idle and iowait.
         long ticks = files.numberAfter("cpu ", 3) + files.numberAfter("cpu ", 4);
         String load = Files.readString(Path.of(proc, "loadavg"));
         int slash = load.indexOf('/');
-        return new Processors(
+        return new CpuState(
                 ticks * CgroupMeter.NANOS_PER_TICK,
                 Long.parseLong(load.substring(load.lastIndexOf(' ', slash) + 1, slash)));
     }

@@ -32,7 +32,7 @@ public final class PrivateRoot {
     static final List<List<Class<?>>> NEEDED_INSIDE = List.of(
             FileHandle.NEEDED_INSIDE,
             FileTrees.NEEDED_INSIDE,
-            List.of(Held.class, Interrupts.class, Interrupts.Work.class, Interrupts.Source.class));
+            List.of(HeldLock.class, Interrupts.class, Interrupts.InterruptibleAction.class, Interrupts.InterruptibleSupplier.class));
 
     private PrivateRoot() {}
 
@@ -51,13 +51,13 @@ public final class PrivateRoot {
 
     /// @param root   becomes the root
     /// @param mounts created before, in this order
-    public static <T> T in(Path root, List<Mount> mounts, NetworkNamespace.Work<T> work) throws IOException {
+    public static <T> T in(Path root, List<Mount> mounts, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return after(() -> mount(root, mounts), root, work);
     }
 
     /// @param mounting runs first, with the host's root; only the work sees what it mounts
     /// @param root     becomes the root
-    public static <T> T after(Mounting mounting, Path root, NetworkNamespace.Work<T> work) throws IOException {
+    public static <T> T after(Mounting mounting, Path root, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return withPrivateMounts(() -> {
             mounting.run();
             SystemCalls.changeRoot(root);
@@ -66,7 +66,7 @@ public final class PrivateRoot {
     }
 
     /// Runs work that keeps the host's root. Nobody else sees what it mounts, and its mounts end with it.
-    public static <T> T withPrivateMounts(NetworkNamespace.Work<T> work) throws IOException {
+    public static <T> T withPrivateMounts(NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return SingleUseThread.run(() -> {
             SystemCalls.forbidNewThreads();
             SystemCalls.newMountNamespace();
@@ -94,7 +94,7 @@ public final class PrivateRoot {
     /// Runs work that sees the file system of another process, even if that process ends meanwhile.
     ///
     /// @return empty if the process has already ended
-    public static <T> Optional<T> ofProcess(int pid, NetworkNamespace.Work<T> work) throws IOException {
+    public static <T> Optional<T> ofProcess(int pid, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return SingleUseThread.run(() -> {
             SystemCalls.forbidNewThreads();
             SystemCalls.newMountNamespace();

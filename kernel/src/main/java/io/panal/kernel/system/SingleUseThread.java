@@ -10,7 +10,7 @@ public final class SingleUseThread {
 
     /// Runs work and returns its result. It always waits for the end of the work, so that no opened resource is
     /// lost.
-    public static <T> T run(NetworkNamespace.Work<T> work) throws IOException {
+    public static <T> T run(NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FutureTask<T> task = new FutureTask<>(work::run);
         awaitEnd(Thread.ofPlatform().name("single-use").daemon().start(task));
         return resultOf(task);

@@ -32,7 +32,7 @@ class PrivateRootTest {
                         "-Djdk.virtualThreadScheduler.parallelism=64",
                         "-cp",
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        Waking.class.getName(),
+                        WakeupProgram.class.getName(),
                         root.toString())
                 .redirectErrorStream(true)
                 .start();
@@ -43,7 +43,7 @@ class PrivateRootTest {
 
     @Test
     void workInANetworkNamespaceCannotStartAThread() throws Exception {
-        NetworkNamespace.Work<Thread> starting = () -> Thread.ofPlatform().start(() -> {});
+        NetworkNamespace.NamespaceAction<Thread> starting = () -> Thread.ofPlatform().start(() -> {});
         var named = new NetworkNamespace(Path.of("/proc/thread-self/ns/net"));
 
         assertThatThrownBy(() -> named.enter(starting)).hasMessageContaining("unable to create native thread");
@@ -51,7 +51,7 @@ class PrivateRootTest {
                 .hasMessageContaining("unable to create native thread");
     }
 
-    static final class Waking {
+    static final class WakeupProgram {
         private static volatile long endNanos = Long.MAX_VALUE;
 
         public static void main(String[] words) throws Exception {

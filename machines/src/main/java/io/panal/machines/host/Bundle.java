@@ -8,7 +8,7 @@ import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineLimits;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineSite;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.MachineFolder;
 import io.panal.machines.store.MachineStorage;
 import io.panal.machines.store.StoreJson;
 import java.io.IOException;
@@ -49,9 +49,9 @@ final class Bundle {
 
     private final MachineSite site;
     private final Machine machine;
-    private final Folder folder;
+    private final MachineFolder folder;
 
-    Bundle(MachineSite site, Machine machine, Folder folder) {
+    Bundle(MachineSite site, Machine machine, MachineFolder folder) {
         this.site = site;
         this.machine = machine;
         this.folder = folder;

@@ -154,7 +154,7 @@ public final class CgroupPaths {
                 if (System.nanoTime() > deadline) {
                     throw new MachineFailure("cgroup %s is still in use".formatted(directory));
                 }
-                Pause.briefly();
+                Polling.briefly();
             }
         }
     }

@@ -31,7 +31,7 @@ record DiskImage(Path file) {
     /// Waits until the kernel has detached the image. An earlier mount would get the previous file system again,
     /// which refuses each access after a power cut.
     void awaitDetached() throws IOException {
-        if (exists() && !Pause.until(() -> loopDevices().isEmpty(), DETACH_TIMEOUT, POLL_INTERVAL)) {
+        if (exists() && !Polling.until(() -> loopDevices().isEmpty(), DETACH_TIMEOUT, POLL_INTERVAL)) {
             throw new MachineFailure(
                     "the disk %s is still in use: unmount it, or end the programs that have its files open"
                             .formatted(file));

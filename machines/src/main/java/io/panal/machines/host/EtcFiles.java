@@ -1,7 +1,7 @@
 package io.panal.machines.host;
 
 import io.panal.machines.model.Machine;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.MachineFolder;
 import io.panal.machines.store.MachineStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ public final class EtcFiles {
 
     private EtcFiles() {}
 
-    static void write(Machine machine, Folder folder) throws IOException {
+    static void write(Machine machine, MachineFolder folder) throws IOException {
         var given = folder.given();
         Files.createDirectories(given);
         MachineStorage.writeWhole(given.resolve("hostname"), machine.name() + "\n");

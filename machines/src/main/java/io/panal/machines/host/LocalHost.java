@@ -10,8 +10,8 @@ import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.MachineSubnet;
 import io.panal.machines.model.MachineUsage;
-import io.panal.machines.store.Exclusive;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.ExclusiveFileLock;
+import io.panal.machines.store.MachineFolder;
 import io.panal.machines.store.MachineStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,9 +36,9 @@ public final class LocalHost {
 
     private final MachineSite site;
     private final MachineName name;
-    private final Folder folder;
+    private final MachineFolder folder;
 
-    public LocalHost(MachineSite site, MachineName name, Folder folder) {
+    public LocalHost(MachineSite site, MachineName name, MachineFolder folder) {
         this.site = site;
         this.name = name;
         this.folder = folder;
@@ -70,7 +70,7 @@ public final class LocalHost {
         for (var directory : List.of(folder.root(), folder.disk())) {
             Files.createDirectories(directory);
         }
-        Exclusive.during(groupLock(), _ -> Files.createDirectories(StartScript.runDirectory(site, name)));
+        ExclusiveFileLock.during(groupLock(), _ -> Files.createDirectories(StartScript.runDirectory(site, name)));
         EtcFiles.write(machine, folder);
         if (!Files.exists(folder.log())) {
             Files.createFile(folder.log());
@@ -145,7 +145,7 @@ public final class LocalHost {
         }
         CgroupPaths.remove(group(), KILL_TIMEOUT);
         DirectoryTrees.delete(StartScript.runDirectory(site, name));
-        Exclusive.during(groupLock(), _ -> {
+        ExclusiveFileLock.during(groupLock(), _ -> {
             if (isEmpty(site.runDirectory().resolve("machines"))) {
                 CgroupPaths.removeUnused("/" + site.key());
             }
@@ -215,7 +215,7 @@ public final class LocalHost {
     private void awaitEnd(long process, Duration timeout) throws IOException {
         var deadline = System.nanoTime() + timeout.toNanos();
         while (CgroupPaths.holds(group(), process) && System.nanoTime() < deadline) {
-            Pause.briefly();
+            Polling.briefly();
         }
     }
 

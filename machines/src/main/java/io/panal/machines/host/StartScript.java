@@ -5,7 +5,7 @@ import static io.panal.machines.host.HostCommand.word;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineSite;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.MachineFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +21,9 @@ final class StartScript {
 
     private final MachineSite site;
     private final Machine machine;
-    private final Folder folder;
+    private final MachineFolder folder;
 
-    StartScript(MachineSite site, Machine machine, Folder folder) {
+    StartScript(MachineSite site, Machine machine, MachineFolder folder) {
         this.site = site;
         this.machine = machine;
         this.folder = folder;

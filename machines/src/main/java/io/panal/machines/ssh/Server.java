@@ -1,10 +1,10 @@
 package io.panal.machines.ssh;
 
-import io.panal.machines.host.Pause;
+import io.panal.machines.host.Polling;
 import io.panal.machines.model.CommandResult;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineFailure;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.MachineFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /// A server with systemd and Debian packages that is used as a machine.
 ///
 /// @param machine the machine's record
-public record Server(Ssh ssh, Machine machine, Folder folder) {
+public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
     private static final List<String> AS_ROOT =
             List.of("sh", "-c", "if [ \"$(id -u)\" -eq 0 ]; then exec sh -s; else exec sudo -n sh -s; fi");
     private static final String RECEIVE =
@@ -30,7 +30,7 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
     /// this host
     /// @param software finds a package
     /// @param steps    gets one line for each step
-    public void install(String desired, Software software, Consumer<String> steps) throws IOException {
+    public void install(String desired, DebianPackageFinder software, Consumer<String> steps) throws IOException {
         var facts = RemoteFacts.parse(
                 ssh.run(List.of("sh", "-s"), RemoteFacts.QUESTIONS).output());
         facts.require(ssh);
@@ -44,12 +44,12 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
             file = sent(source);
             steps.accept("Installing Panal...");
         }
-        root("Panal cannot be installed at " + ssh.address(), new Installation(machine, folder).script(file));
+        root("Panal cannot be installed at " + ssh.address(), new ProvisioningScripts(machine, folder).script(file));
     }
 
     /// Replaces the daemon's certificates.
     public void renew() throws IOException {
-        root("the certificates cannot be renewed", new Installation(machine, folder).renewal());
+        root("the certificates cannot be renewed", new ProvisioningScripts(machine, folder).renewal());
     }
 
     /// Reboots the server, and returns when it is ready again.
@@ -69,7 +69,7 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
                     throw away;
                 }
             }
-            Pause.pause(POLL_INTERVAL);
+            Polling.pause(POLL_INTERVAL);
         }
     }
 
@@ -77,7 +77,7 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
     ///
     /// @param isThere whether the server still exists, so that waiting makes sense
     /// @return whether it accepted one
-    public boolean awaitEntry(Duration timeout, Presence isThere) throws IOException {
+    public boolean awaitEntry(Duration timeout, PresenceCheck isThere) throws IOException {
         var deadline = System.nanoTime() + timeout.toNanos();
         while (isThere.ask() && System.nanoTime() < deadline) {
             try {
@@ -85,7 +85,7 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
                     return true;
                 }
             } catch (MachineFailure notYet) {
-                Pause.pause(POLL_INTERVAL);
+                Polling.pause(POLL_INTERVAL);
             }
         }
         return false;
@@ -93,7 +93,7 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
 
     /// Tells whether the server exists.
     @FunctionalInterface
-    public interface Presence {
+    public interface PresenceCheck {
         boolean ask() throws IOException;
     }
 

@@ -67,7 +67,7 @@ public record Ssh(Address address, SshLogin login, Path knownHosts) {
     private CommandResult checked(CommandResult result) throws MachineFailure {
         if (result.status() == OWN_FAILURE) {
             throw new MachineFailure(
-                    new LoginRefusals(this).explain(result.errors().strip()));
+                    new SshLoginErrors(this).explain(result.errors().strip()));
         }
         return result;
     }

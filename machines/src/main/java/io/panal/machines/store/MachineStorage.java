@@ -41,8 +41,8 @@ public final class MachineStorage {
         return path.resolve("certs");
     }
 
-    public Folder folder(MachineName name) {
-        return new Folder(path.resolve("machines").resolve(name.text()));
+    public MachineFolder folder(MachineName name) {
+        return new MachineFolder(path.resolve("machines").resolve(name.text()));
     }
 
     /// Creates the directories. Only root can read them, because they contain private keys and the machines' disks.
@@ -83,7 +83,7 @@ public final class MachineStorage {
     /// @return empty if there is none, as after a creation that was interrupted early
     public Optional<Machine> load(MachineName name) throws IOException {
         try {
-            return Optional.of(Records.read(Files.readString(folder(name).record())));
+            return Optional.of(MachineConfigJson.read(Files.readString(folder(name).record())));
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (JsonUnreadable unreadable) {
@@ -98,7 +98,7 @@ public final class MachineStorage {
     public void save(Machine machine) throws IOException {
         var folder = folder(machine.name());
         Files.createDirectories(folder.path());
-        writeWhole(folder.record(), StoreJson.pretty(Records.write(machine, this)) + "\n");
+        writeWhole(folder.record(), StoreJson.pretty(MachineConfigJson.write(machine, this)) + "\n");
     }
 
     /// Readers see either the old or the new text, even after a power loss.

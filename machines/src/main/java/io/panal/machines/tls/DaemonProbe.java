@@ -1,6 +1,6 @@
 package io.panal.machines.tls;
 
-import io.panal.kernel.crypto.TrialHandshake;
+import io.panal.kernel.crypto.ColdStartHandshake;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -24,8 +24,8 @@ public final class DaemonProbe {
 
     /// @param certificates a directory with ca.pem, cert.pem and key.pem
     public static DaemonProbe with(Path certificates) throws IOException {
-        TrialHandshake.prepare();
-        return new DaemonProbe(MachineAuthority.context(certificates, "cert.pem", "key.pem"));
+        ColdStartHandshake.prepare();
+        return new DaemonProbe(MachineCa.context(certificates, "cert.pem", "key.pem"));
     }
 
     /// The body of `GET path`.
@@ -37,7 +37,7 @@ public final class DaemonProbe {
             plain.connect(engine, (int) timeout.toMillis());
             plain.setSoTimeout((int) timeout.toMillis());
             var host = engine.getAddress().getHostAddress();
-            try (var socket = TrialHandshake.with(context, plain, host)) {
+            try (var socket = ColdStartHandshake.with(context, plain, host)) {
                 var request = "GET %s HTTP/1.0\r\nHost: %s\r\nConnection: close\r\n\r\n".formatted(path, host);
                 socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
                 socket.getOutputStream().flush();

@@ -13,22 +13,22 @@ import javax.net.ssl.SSLServerSocketFactory;
 /// Answers on the loopback like an engine, with a machine's certificates.
 public final class RehearsalServer implements AutoCloseable {
     private final SSLServerSocket socket;
-    private final Conversation conversation;
+    private final ConnectionHandler conversation;
 
-    private RehearsalServer(SSLServerSocket socket, Conversation conversation) {
+    private RehearsalServer(SSLServerSocket socket, ConnectionHandler conversation) {
         this.socket = socket;
         this.conversation = conversation;
     }
 
     /// Handles a connection until it ends.
     @FunctionalInterface
-    public interface Conversation {
+    public interface ConnectionHandler {
         void with(InputStream in, OutputStream out) throws IOException;
     }
 
     /// A server that answers one request and ends.
     ///
-    /// @param certificates a directory written by [MachineAuthority#certify]
+    /// @param certificates a directory written by [MachineCa#certify]
     public static RehearsalServer start(Path certificates) throws IOException {
         return start(certificates, (in, out) -> {
             in.readNBytes(16);
@@ -36,9 +36,9 @@ public final class RehearsalServer implements AutoCloseable {
         });
     }
 
-    /// @param certificates a directory written by [MachineAuthority#certify]
-    public static RehearsalServer start(Path certificates, Conversation conversation) throws IOException {
-        SSLServerSocketFactory factory = MachineAuthority.context(certificates, "server.pem", "server-key.pem")
+    /// @param certificates a directory written by [MachineCa#certify]
+    public static RehearsalServer start(Path certificates, ConnectionHandler conversation) throws IOException {
+        SSLServerSocketFactory factory = MachineCa.context(certificates, "server.pem", "server-key.pem")
                 .getServerSocketFactory();
         var socket = (SSLServerSocket) factory.createServerSocket(0, 1, InetAddress.getLoopbackAddress());
         socket.setNeedClientAuth(true);

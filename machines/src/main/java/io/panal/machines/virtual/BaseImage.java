@@ -1,7 +1,7 @@
 package io.panal.machines.virtual;
 
 import io.panal.machines.host.HostCommand;
-import io.panal.machines.store.Exclusive;
+import io.panal.machines.store.ExclusiveFileLock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ public record BaseImage(Path directory) {
     public static BaseImage made(Consumer<String> steps) throws IOException {
         var image = new BaseImage(USUAL);
         Files.createDirectories(USUAL);
-        Exclusive.during(USUAL.resolve("lock"), _ -> {
+        ExclusiveFileLock.during(USUAL.resolve("lock"), _ -> {
             if (!Files.exists(image.disk())) {
                 steps.accept("Creating a disk with Debian 12 in %s. This takes some minutes, but only once..."
                         .formatted(USUAL));

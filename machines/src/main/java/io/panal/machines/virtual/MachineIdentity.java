@@ -6,7 +6,7 @@ import io.panal.machines.model.Address;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineSubnet;
 import io.panal.machines.model.SshLogin;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.MachineFolder;
 import io.panal.machines.store.MachineStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import java.util.Optional;
 /// the image is not ours.
 ///
 /// @param subnet the network that this host shares with it
-public record MachineIdentity(Machine machine, Folder folder, MachineSubnet subnet) {
+public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubnet subnet) {
     /// The key with which this host logs in to the machine as root.
     public SshLogin login() {
         return new SshLogin(SshLogin.ROOT, SshLogin.USUAL_PORT, key().toString());

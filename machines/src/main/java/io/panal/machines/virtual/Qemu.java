@@ -5,8 +5,8 @@ import io.panal.machines.host.LocalHost;
 import io.panal.machines.model.Driver;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineSite;
-import io.panal.machines.store.Exclusive;
-import io.panal.machines.store.Folder;
+import io.panal.machines.store.ExclusiveFileLock;
+import io.panal.machines.store.MachineFolder;
 import io.panal.machines.store.MachineStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
                 && Files.readString(Path.of("/proc/cpuinfo")).matches("(?s).*\\b(vmx|svm)\\b.*");
     }
 
-    private Folder folder() {
+    private MachineFolder folder() {
         return identity.folder();
     }
 
@@ -89,7 +89,7 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
     /// Its network interface is on the bridge while it is running.
     @Override
     public void start() throws IOException {
-        Exclusive.during(networks, _ -> LocalHost.ensureNetwork(site, driver.subnet()));
+        ExclusiveFileLock.during(networks, _ -> LocalHost.ensureNetwork(site, driver.subnet()));
         var plug = folder().path().resolve("plug");
         MachineStorage.writeWhole(
                 plug,

@@ -1,7 +1,7 @@
 package io.panal.machines.virtual;
 
-import io.panal.machines.host.Pause;
-import io.panal.machines.store.Folder;
+import io.panal.machines.host.Polling;
+import io.panal.machines.store.MachineFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// The QEMU process of a machine's folder, independent of the record.
-public record QemuProcess(Folder folder) {
+public record QemuProcess(MachineFolder folder) {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -34,7 +34,7 @@ public record QemuProcess(Folder folder) {
     }
 
     boolean awaitEnd(Duration timeout) throws IOException {
-        return Pause.until(() -> find().isEmpty(), timeout, POLL_INTERVAL);
+        return Polling.until(() -> find().isEmpty(), timeout, POLL_INTERVAL);
     }
 
     /// Kills the process; does nothing if there is none.

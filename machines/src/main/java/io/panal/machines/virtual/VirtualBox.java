@@ -2,7 +2,7 @@ package io.panal.machines.virtual;
 
 import io.panal.machines.host.HostCommand;
 import io.panal.machines.host.LocalHost;
-import io.panal.machines.host.Pause;
+import io.panal.machines.host.Polling;
 import io.panal.machines.model.Driver;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineSite;
@@ -141,7 +141,7 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
 
     @Override
     public boolean awaitEnd(Duration timeout) throws IOException {
-        return Pause.until(() -> !isRunning(), timeout, POLL_INTERVAL);
+        return Polling.until(() -> !isRunning(), timeout, POLL_INTERVAL);
     }
 
     @Override

@@ -13,7 +13,7 @@ class QemuTest {
     Path storage;
 
     private String line(String image, boolean isHelped) throws Exception {
-        var planned = Planned.in(storage, Hypervisor.QEMU, image);
+        var planned = VirtualMachineFixture.in(storage, Hypervisor.QEMU, image);
         var qemu = new Qemu(planned.site(), planned.driver(), planned.identity(), storage.resolve("lock"));
         return String.join(" ", qemu.command(storage.resolve("plug"), isHelped));
     }
@@ -43,7 +43,7 @@ class QemuTest {
 
     @Test
     void aProcessThatIsAnothersNowIsNotTheMachines() throws Exception {
-        var folder = Planned.in(storage, Hypervisor.QEMU, "").identity().folder();
+        var folder = VirtualMachineFixture.in(storage, Hypervisor.QEMU, "").identity().folder();
         var process = new QemuProcess(folder);
         assertThat(process.find()).isEmpty();
         Files.writeString(process.number(), ProcessHandle.current().pid() + "\n");

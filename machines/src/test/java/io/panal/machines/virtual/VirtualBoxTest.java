@@ -43,7 +43,7 @@ class VirtualBoxTest {
     void standIn() throws IOException {
         var program = Files.writeString(place.resolve("VBoxManage"), STAND_IN);
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        var planned = Planned.in(place, Hypervisor.VIRTUALBOX, "");
+        var planned = VirtualMachineFixture.in(place, Hypervisor.VIRTUALBOX, "");
         box = new VirtualBox(planned.site(), planned.driver(), planned.identity(), program.toString());
     }
 

@@ -28,7 +28,7 @@ public final class LogHolders {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
 
     /// A removed task whose lines a client has got.
-    public record Shown(KeptTask task, Id<Node> node) {
+    public record ServedTask(KeptTask task, Id<Node> node) {
         public LogSearch.Holder holder() {
             return new LogSearch.Holder(node, List.of(task.id().value()), true);
         }
@@ -38,7 +38,7 @@ public final class LogHolders {
     private final Map<Id<Service>, Map<Id<Node>, Boolean>> holders = new HashMap<>();
     private final Set<Id<Node>> surveyed = new HashSet<>();
     private final Map<Id<Node>, Deadline> silent = new HashMap<>();
-    private final SequencedMap<String, Shown> shown = new LinkedHashMap<>();
+    private final SequencedMap<String, ServedTask> shown = new LinkedHashMap<>();
     private final Set<Id<Service>> older = new HashSet<>();
 
     /// Requests share one survey.
@@ -100,7 +100,7 @@ public final class LogHolders {
         silent.put(node, Deadline.after(RETRY_DELAY));
     }
 
-    synchronized void show(Shown task) {
+    synchronized void show(ServedTask task) {
         shown.putLast(task.task().id().value(), task);
         if (shown.size() > SHOWN_MAX) {
             shown.pollFirstEntry();
@@ -108,7 +108,7 @@ public final class LogHolders {
     }
 
     /// Docker's client inspects the task of each line, and fails if there is none.
-    public synchronized Optional<Shown> shown(String task, View view) {
+    public synchronized Optional<ServedTask> shown(String task, View view) {
         return Optional.ofNullable(shown.get(task))
                 .filter(found -> view.tasks().find(found.task().id()).isEmpty());
     }

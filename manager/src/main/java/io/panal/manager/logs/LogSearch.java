@@ -14,7 +14,7 @@ import io.panal.core.model.Task;
 import io.panal.core.model.User;
 import io.panal.core.store.View;
 import io.panal.core.text.Printable;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,7 +45,7 @@ public record LogSearch(LogHolders holders, Link link) {
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
     private static final LogReceiver NOBODY = (_, _, _) -> {};
 
-    /// The way to a node's [KeptLogs].
+    /// The way to a node's `KeptLogs`.
     public interface Link {
         void ask(Id<Node> node, KeptQuery query, LogReceiver receiver) throws IOException, InterruptedException;
     }
@@ -59,7 +59,7 @@ public record LogSearch(LogHolders holders, Link link) {
     /// A node that was drained before it went down is off on purpose.
     public List<Holder> of(Id<Service> service, View view) throws InterruptedException {
         if (holders.isOlder(service)) {
-            try (var _ = Held.lockInterruptibly(holders.surveying)) {
+            try (var _ = HeldLock.lockInterruptibly(holders.surveying)) {
                 survey(living(view).filter(holders::needsSurvey).toList(), List.of(), holders::surveyed);
             }
         }
@@ -120,7 +120,7 @@ public record LogSearch(LogHolders holders, Link link) {
 
     private List<KeptTask> examples(Id<Node> node, KeptQuery query) throws IOException, InterruptedException {
         List<KeptTask> tasks = new ArrayList<>();
-        link.ask(node, query, new ByTask(task -> {
+        link.ask(node, query, new TaskDemultiplexer(task -> {
             tasks.add(task);
             return NOBODY;
         }));
@@ -155,11 +155,11 @@ public record LogSearch(LogHolders holders, Link link) {
                 .map(Task::id)
                 .toList();
         var query = new KeptQuery(holder.ids(), listed, Optional.of(lines));
-        var receiver = new ByTask(task -> {
+        var receiver = new TaskDemultiplexer(task -> {
             if (!query.selects(task) || isListed(task.id(), view) || !task.isVisible(output.user(), view)) {
                 return NOBODY;
             }
-            holders.show(new LogHolders.Shown(task, holder.node()));
+            holders.show(new LogHolders.ServedTask(task, holder.node()));
             return output.receivers().apply(LogPlan.origin(holder.node(), task.service(), task.id()));
         });
         var reading = new FutureTask<>(() -> {
@@ -194,7 +194,7 @@ public record LogSearch(LogHolders holders, Link link) {
     }
 
     /// Passes lines to the receiver of the task that was named last.
-    private static final class ByTask implements LogReceiver {
+    private static final class TaskDemultiplexer implements LogReceiver {
         final AtomicBoolean wasHeard = new AtomicBoolean();
         /// A slow client is no silent node.
         volatile boolean isPassing;
@@ -203,7 +203,7 @@ public record LogSearch(LogHolders holders, Link link) {
         private LogReceiver current = NOBODY;
         private int tasks;
 
-        ByTask(Function<KeptTask, LogReceiver> receivers) {
+        TaskDemultiplexer(Function<KeptTask, LogReceiver> receivers) {
             this.receivers = receivers;
         }
 

@@ -1,7 +1,7 @@
 package io.panal.manager.runtime;
 
-import io.panal.consensus.identity.Authority;
-import io.panal.consensus.identity.ExternalAuthority;
+import io.panal.consensus.identity.CertificateAuthority;
+import io.panal.consensus.identity.ExternalCaSigner;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeName;
@@ -30,7 +30,7 @@ final class Admissions implements Enrollment {
     private static final String NO_LEADER = "the swarm has no leader at the moment";
 
     private final ClusterState state;
-    private final KnownRoot root;
+    private final RootCaCache root;
     private final ManagerRuntime runtime;
     private final Supplier<Optional<String>> leaderAddress;
     private final Optional<Identity> identity;
@@ -44,7 +44,7 @@ final class Admissions implements Enrollment {
             Supplier<Optional<String>> leaderAddress) {
         this.state = state;
         this.identity = identity;
-        root = new KnownRoot(state);
+        root = new RootCaCache(state);
         this.runtime = runtime;
         this.leaderAddress = leaderAddress;
     }
@@ -60,7 +60,7 @@ final class Admissions implements Enrollment {
     public Optional<Verdict> refusal(String token) {
         Optional<Cluster> cluster = state.view().cluster();
         if (cluster.isEmpty()) {
-            return Optional.of(new Verdict.Later("this manager has not received the swarm's tokens yet"));
+            return Optional.of(new Verdict.RetryLater("this manager has not received the swarm's tokens yet"));
         }
         if (role(token, cluster.get().authority().joinTokens()).isPresent()) {
             return Optional.empty();
@@ -69,7 +69,7 @@ final class Admissions implements Enrollment {
         return Optional.of(
                 runtime.isLeading() || leaderAddress.get().isPresent()
                         ? new Verdict.Refused(WRONG_TOKEN)
-                        : new Verdict.Later(NO_LEADER));
+                        : new Verdict.RetryLater(NO_LEADER));
     }
 
     @Override
@@ -79,7 +79,7 @@ final class Admissions implements Enrollment {
         }
         Optional<Cluster> cluster = state.view().cluster();
         if (cluster.isEmpty()) {
-            return new Verdict.Later("the swarm is being created");
+            return new Verdict.RetryLater("the swarm is being created");
         }
         Optional<NodeRole> role =
                 role(applicant.token(), cluster.get().authority().joinTokens());
@@ -89,7 +89,7 @@ final class Admissions implements Enrollment {
         if (!applicant.previous().isEmpty()) {
             return readmit(applicant, role.get(), cluster.get());
         }
-        Optional<Node.Arrival> arrival;
+        Optional<Node.JoinInfo> arrival;
         try {
             arrival = arrival(applicant);
         } catch (Codec.Malformed malformed) {
@@ -131,10 +131,10 @@ final class Admissions implements Enrollment {
                 : certified(node.get(), cluster);
     }
 
-    private static Optional<Node.Arrival> arrival(Applicant applicant) {
+    private static Optional<Node.JoinInfo> arrival(Applicant applicant) {
         return Optional.of(applicant.arrival())
                 .filter(said -> !said.isEmpty())
-                .map(said -> Codec.JSON.read(said.getBytes(StandardCharsets.UTF_8), Node.Arrival.class));
+                .map(said -> Codec.JSON.read(said.getBytes(StandardCharsets.UTF_8), Node.JoinInfo.class));
     }
 
     private static Optional<NodeRole> role(String token, Cluster.JoinTokens tokens) {
@@ -164,7 +164,7 @@ final class Admissions implements Enrollment {
         Optional<Cluster> cluster = state.view().cluster();
         Optional<Node> node = state.view().nodes().find(new Id<>(peer.nodeId()));
         if (cluster.isEmpty()) {
-            return new Verdict.Later("the swarm is being created");
+            return new Verdict.RetryLater("the swarm is being created");
         }
         if (node.isEmpty()) {
             return new Verdict.Refused("node %s no longer belongs to this swarm".formatted(peer.nodeId()));
@@ -183,23 +183,23 @@ final class Admissions implements Enrollment {
 
     /// An external CA signs before the admission, so that its failure leaves no node in the swarm's state.
     private Verdict admitted(Supplier<Response> admission, Cluster cluster, NodeName name) {
-        Optional<ExternalAuthority> external = SwarmKeys.external(
+        Optional<ExternalCaSigner> external = SwarmKeys.external(
                 cluster.authority(), cluster.spec().caConfig().externalCas(), identity);
         if (external.isEmpty()) {
-            Duration validity = cluster.spec().caConfig().nodeCertExpiry().orElse(Authority.NODE_VALIDITY);
+            Duration validity = cluster.spec().caConfig().nodeCertExpiry().orElse(CertificateAuthority.NODE_VALIDITY);
             return verdict(
                     admission.get(),
                     new Verdict.Admitted(SwarmKeys.signer(cluster.authority()), name, validity, roots()));
         }
         return new Verdict.Delegated((request, key) -> {
             if (!externalCalls.tryAcquire()) {
-                return new Verdict.Later("too many nodes are waiting for the external CA");
+                return new Verdict.RetryLater("too many nodes are waiting for the external CA");
             }
             try {
                 var signed = new Verdict.Signed(external.get().issue(request, key, name), roots());
                 return state.view().cluster().map(Cluster::authority).equals(Optional.of(cluster.authority()))
                         ? verdict(admission.get(), signed)
-                        : new Verdict.Later("the swarm's root or tokens have just changed");
+                        : new Verdict.RetryLater("the swarm's root or tokens have just changed");
             } catch (IOException failed) {
                 return new Verdict.Refused(String.valueOf(failed.getMessage()));
             } finally {
@@ -217,13 +217,13 @@ final class Admissions implements Enrollment {
             case Response.NameTaken(String reason) -> new Verdict.Refused(reason);
             case Response.Missing(String reason) -> new Verdict.Refused(reason);
             case Response.Unsupported(String reason) -> new Verdict.Refused(reason);
-            case Response.OutOfSequence(String reason) -> new Verdict.Later(reason);
-            case Response.Unavailable(String reason) -> new Verdict.Later(reason);
+            case Response.OutOfSequence(String reason) -> new Verdict.RetryLater(reason);
+            case Response.Unavailable(String reason) -> new Verdict.RetryLater(reason);
         };
     }
 
     private Verdict elsewhere() {
-        return leaderAddress.get().<Verdict>map(Verdict.Elsewhere::new).orElseGet(() -> new Verdict.Later(NO_LEADER));
+        return leaderAddress.get().<Verdict>map(Verdict.Redirect::new).orElseGet(() -> new Verdict.RetryLater(NO_LEADER));
     }
 
     private Response ask(Command command) {

@@ -25,7 +25,7 @@ final class Backpressure {
 
     /// Takes the room for one message.
     @FunctionalInterface
-    interface Room {
+    interface Capacity {
         boolean tryAcquire(Duration timeout) throws InterruptedException;
     }
 
@@ -35,7 +35,7 @@ final class Backpressure {
     }
 
     /// Passes a message to the manager's mailbox, and returns false if it is dropped instead.
-    boolean enqueue(NodeSession session, Room mailbox) throws InterruptedException {
+    boolean enqueue(NodeSession session, Capacity mailbox) throws InterruptedException {
         if (!isDegraded(session) && mailbox.tryAcquire(Duration.ZERO)) {
             deadlines.remove(session);
             return true;
@@ -44,7 +44,7 @@ final class Backpressure {
     }
 
     /// Waits for room, and returns false if the session is closed or degraded instead.
-    boolean await(NodeSession session, Room room) throws InterruptedException {
+    boolean await(NodeSession session, Capacity room) throws InterruptedException {
         if (isDegraded(session)) {
             return false;
         }

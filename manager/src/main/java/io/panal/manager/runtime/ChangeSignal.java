@@ -1,6 +1,6 @@
 package io.panal.manager.runtime;
 
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -15,13 +15,13 @@ public final class ChangeSignal {
 
     /// How many signals there have been.
     public long count() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             return count;
         }
     }
 
     public void signal() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             count++;
             changed.signalAll();
         }
@@ -33,7 +33,7 @@ public final class ChangeSignal {
     /// @return whether there was a signal in time
     public boolean await(long seen, Duration timeout) throws InterruptedException {
         long left = timeout.toNanos();
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             while (count <= seen && left > 0) {
                 left = changed.awaitNanos(left);
             }

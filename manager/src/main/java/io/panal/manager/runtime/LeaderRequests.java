@@ -61,18 +61,18 @@ final class LeaderRequests {
             LeaderRequest.Effect desired =
                     request.on(event, end.minus(deadline.left())).getFirst();
             switch (desired) {
-                case LeaderRequest.Ask(Optional<Command> command) -> {
+                case LeaderRequest.SendToLeader(Optional<Command> command) -> {
                     seen = leadership.count();
                     event = asked(command, deadline);
                 }
                 case LeaderRequest.AwaitView(long version, Instant _) -> {
                     boolean _ = manager.state().await(version, deadline.left());
-                    event = new LeaderRequest.Viewed(manager.view());
+                    event = new LeaderRequest.ViewWaitEnded(manager.view());
                 }
                 case LeaderRequest.AwaitLeader(Instant until) -> {
                     boolean _ =
                             leadership.await(seen, Duration.between(end, until).plus(deadline.left()));
-                    event = new LeaderRequest.Waited();
+                    event = new LeaderRequest.LeaderWaitEnded();
                 }
                 case LeaderRequest.End(Response response) -> {
                     return response;
@@ -91,20 +91,20 @@ final class LeaderRequests {
                     ? Optional.of(askedSelf(command, deadline))
                     : forwarded(request(command), deadline).map(bytes -> response(command, bytes));
             return response.orElseGet(
-                    () -> new LeaderRequest.NotLed(manager.leader().isPresent()));
+                    () -> new LeaderRequest.LeaderNotReached(manager.leader().isPresent()));
         } catch (IOException failed) {
             LOG.log(INFO, () -> "the leader did not respond to a request reason=" + failed.getMessage());
-            return new LeaderRequest.Lost();
+            return new LeaderRequest.ResponseLost();
         }
     }
 
     private LeaderRequest.Event askedSelf(Optional<Command> command, Deadline deadline) throws InterruptedException {
         if (command.isPresent()) {
-            return new LeaderRequest.Answered(runtime.ask(command.get(), deadline.left()));
+            return new LeaderRequest.Responded(runtime.ask(command.get(), deadline.left()));
         }
         return manager.confirmLeadership(deadline.left())
                 ? new LeaderRequest.Confirmed(manager.view().version())
-                : new LeaderRequest.NotLed(manager.leader().isPresent());
+                : new LeaderRequest.LeaderNotReached(manager.leader().isPresent());
     }
 
     private static byte[] request(Optional<Command> command) {
@@ -118,14 +118,14 @@ final class LeaderRequests {
 
     private static LeaderRequest.Event response(Optional<Command> command, byte[] response) {
         return command.isPresent()
-                ? new LeaderRequest.Answered(Codec.BINARY.read(response, Response.class))
+                ? new LeaderRequest.Responded(Codec.BINARY.read(response, Response.class))
                 : new LeaderRequest.Confirmed(ByteBuffer.wrap(response).getLong());
     }
 
     /// Has the leader relay a node's stream to this manager.
     ///
     /// @return the reason if it refuses; empty if it relays the stream
-    Optional<String> relay(StreamRelays.Order order, Deadline deadline) throws IOException, InterruptedException {
+    Optional<String> relay(StreamRelays.RelayRequest order, Deadline deadline) throws IOException, InterruptedException {
         byte[] request = request(ManagerCalls.RELAY, Codec.BINARY.write(order));
         Optional<byte[]> response = forwarded(request, deadline);
         String reason = response.map(bytes -> new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8))

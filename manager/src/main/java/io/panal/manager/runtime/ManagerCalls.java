@@ -29,10 +29,10 @@ final class ManagerCalls implements ManagerServices {
     private final ClusterState state;
     private final ManagerRuntime runtime;
     private final Supplier<Optional<String>> leaderAddress;
-    private final Lead lead;
+    private final LeaderOperations lead;
 
     /// What this manager does as the log's leader.
-    interface Lead {
+    interface LeaderOperations {
         /// Confirms with the other managers that this one leads now.
         boolean isConfirmed(Duration timeout) throws InterruptedException;
 
@@ -45,7 +45,7 @@ final class ManagerCalls implements ManagerServices {
         }
     }
 
-    ManagerCalls(ClusterState state, ManagerRuntime runtime, Supplier<Optional<String>> leaderAddress, Lead lead) {
+    ManagerCalls(ClusterState state, ManagerRuntime runtime, Supplier<Optional<String>> leaderAddress, LeaderOperations lead) {
         this.state = state;
         this.runtime = runtime;
         this.leaderAddress = leaderAddress;
@@ -53,14 +53,14 @@ final class ManagerCalls implements ManagerServices {
     }
 
     @Override
-    public ManagerServices.Reception sessionOpened(NodeSession session) {
+    public ManagerServices.SessionDecision sessionOpened(NodeSession session) {
         if (!runtime.isLeading()) {
             return leaderAddress
                     .get()
-                    .<ManagerServices.Reception>map(ManagerServices.Reception.Elsewhere::new)
-                    .orElseGet(() -> new ManagerServices.Reception.Refused("the swarm has no leader at the moment"));
+                    .<ManagerServices.SessionDecision>map(ManagerServices.SessionDecision.Redirect::new)
+                    .orElseGet(() -> new ManagerServices.SessionDecision.Refused("the swarm has no leader at the moment"));
         }
-        return new ManagerServices.Reception.Accepted();
+        return new ManagerServices.SessionDecision.Accepted();
     }
 
     @Override
@@ -87,7 +87,7 @@ final class ManagerCalls implements ManagerServices {
                 switch (request[0]) {
                     case COMMAND -> Codec.BINARY.write(ask(Codec.BINARY.read(content, Command.class), left));
                     case HEALTH -> lead.respond(content);
-                    case RELAY -> relay(Codec.BINARY.read(content, StreamRelays.Order.class));
+                    case RELAY -> relay(Codec.BINARY.read(content, StreamRelays.RelayRequest.class));
                     default ->
                         Codec.BINARY.write(new Response.Unsupported(
                                 "a request of unknown kind %d; do all managers run the same version?"
@@ -111,7 +111,7 @@ final class ManagerCalls implements ManagerServices {
     }
 
     /// @return one byte, so that the answer is never empty, and then the reason for a refusal
-    private byte[] relay(StreamRelays.Order order) {
+    private byte[] relay(StreamRelays.RelayRequest order) {
         Optional<NodeSession> from = runtime.sessionOf(order.node());
         Optional<NodeSession> to = runtime.sessionOf(order.asker());
         if (from.isEmpty() || to.isEmpty()) {

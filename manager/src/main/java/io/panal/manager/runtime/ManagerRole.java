@@ -33,8 +33,8 @@ import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Histogram;
 import io.panal.proxy.certificates.CertificateIssuer;
-import io.panal.proxy.certificates.Credentials;
-import io.panal.proxy.certificates.OwnCertificates;
+import io.panal.proxy.certificates.ProviderCredentials;
+import io.panal.proxy.certificates.UserCertificates;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ public final class ManagerRole implements AutoCloseable {
     private final ClusterState state = new ClusterState();
     private final ManagerRuntime runtime;
     private final ManagerLinks links;
-    private final KnownRoot root = new KnownRoot(state);
+    private final RootCaCache root = new RootCaCache(state);
     private final Generations generations;
     private final LinkServer server;
     private final HostLiveness liveness;
@@ -77,17 +77,17 @@ public final class ManagerRole implements AutoCloseable {
     private final List<Runnable> earlyEvents = new ArrayList<>();
 
     /// How this manager's membership in the log begins.
-    public sealed interface Beginning {
+    public sealed interface StartMode {
         /// @param generation the generation of the new log
-        record Bootstrap(long generation) implements Beginning {
+        record Bootstrap(long generation) implements StartMode {
             public Bootstrap() {
                 this(1);
             }
         }
 
-        record Restart() implements Beginning {}
+        record Restart() implements StartMode {}
 
-        record Join(JoiningInformation introduction) implements Beginning {}
+        record Join(JoiningInformation introduction) implements StartMode {}
     }
 
     /// Callbacks for the ways in which this role can end by itself.
@@ -97,20 +97,20 @@ public final class ManagerRole implements AutoCloseable {
     /// @param leftOut receives the generation in which the swarm was recreated without this manager; must not
     ///   block
     /// @param broken receives the reason why this manager cannot continue; the process then ends
-    public record Endings(Runnable halted, Runnable removed, LongConsumer leftOut, Consumer<String> broken) {}
+    public record ExitCallbacks(Runnable halted, Runnable removed, LongConsumer leftOut, Consumer<String> broken) {}
 
     public ManagerRole(
-            ConsensusSettings settings, Identity identity, Beginning beginning, ManagerLinks links, Endings endings)
+            ConsensusSettings settings, Identity identity, StartMode beginning, ManagerLinks links, ExitCallbacks endings)
             throws IOException {
         self = new Id<>(settings.nodeId());
         this.links = links;
-        runtime = new ManagerRuntime(self, state, new OwnLog(), endings.broken());
+        runtime = new ManagerRuntime(self, state, new LocalLog(), endings.broken());
         requests = new LeaderRequests(this, runtime, links, leadership);
         generations = new Generations(
                 identity, root::now, () -> root.standIn(identity.credentials().roots()), endings.leftOut());
         server = new LinkServer(
                 new Admissions(state, Optional.of(identity), runtime, this::leaderAddress),
-                new ManagerCalls(state, runtime, this::leaderAddress, new OwnLead()),
+                new ManagerCalls(state, runtime, this::leaderAddress, new LocalLeaderOperations()),
                 generations,
                 links);
         liveness = new HostLiveness(self, server.connections(), runtime::kernelsAnswered);
@@ -118,12 +118,12 @@ public final class ManagerRole implements AutoCloseable {
         issuer = new CertificateIssuer(new IssuersLog());
         state.watch((before, _, after) -> issuer.changed(before, after));
         leaderListeners.add(issuer::wake);
-        StateAndListener hosted = new StateAndListener(state, new Listener(endings));
+        StateAndListener hosted = new StateAndListener(state, new RaftListener(endings));
         SecurePort port = new SecurePort(identity, server);
         switch (beginning) {
-            case Beginning.Bootstrap(long generation) -> begin(Consensus.bootstrap(settings, hosted, port, generation));
-            case Beginning.Restart _ -> restart(settings, hosted, port);
-            case Beginning.Join(JoiningInformation introduction) ->
+            case StartMode.Bootstrap(long generation) -> begin(Consensus.bootstrap(settings, hosted, port, generation));
+            case StartMode.Restart _ -> restart(settings, hosted, port);
+            case StartMode.Join(JoiningInformation introduction) ->
                 begin(Consensus.join(settings, introduction, hosted, port));
         }
     }
@@ -281,7 +281,7 @@ public final class ManagerRole implements AutoCloseable {
     /// Has the leader carry out a command, and waits until this node's view contains the result.
     public Response submit(Command command, Duration timeout) throws InterruptedException {
         Optional<Response> refusal =
-                OwnCertificates.refusal(command, state.view()).or(() -> Credentials.refusal(command, state.view()));
+                UserCertificates.refusal(command, state.view()).or(() -> ProviderCredentials.refusal(command, state.view()));
         Optional<Id<Node>> demoted = ManagerRuntime.demotedBy(command, state.view());
         Deadline end = Deadline.after(timeout);
         Response response = refusal.isPresent() ? refusal.get() : requests.submit(command, end);
@@ -340,7 +340,7 @@ public final class ManagerRole implements AutoCloseable {
     /// Has the leader relay a node's stream to this manager.
     ///
     /// @return the reason if it refuses; empty if it relays the stream
-    Optional<String> relay(StreamRelays.Order order, Duration timeout) throws IOException, InterruptedException {
+    Optional<String> relay(StreamRelays.RelayRequest order, Duration timeout) throws IOException, InterruptedException {
         return requests.relay(order, Deadline.after(timeout));
     }
 
@@ -418,7 +418,7 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
-    private final class OwnLead implements ManagerCalls.Lead {
+    private final class LocalLeaderOperations implements ManagerCalls.LeaderOperations {
         @Override
         public byte[] respond(byte[] question) {
             return responder.apply(question);
@@ -435,7 +435,7 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
-    private final class OwnLog implements ManagerRuntime.Log {
+    private final class LocalLog implements ManagerRuntime.Log {
         @Override
         public void submit(long term, byte[] entry, Consumer<Submission> outcome) {
             consensus().submit(term, entry, outcome);
@@ -452,10 +452,10 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
-    private final class Listener implements ConsensusListener {
-        private final Endings endings;
+    private final class RaftListener implements ConsensusListener {
+        private final ExitCallbacks endings;
 
-        Listener(Endings endings) {
+        RaftListener(ExitCallbacks endings) {
             this.endings = endings;
         }
 

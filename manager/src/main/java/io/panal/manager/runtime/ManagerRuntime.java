@@ -40,7 +40,7 @@ import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Voters;
-import io.panal.core.sharing.NodeWord;
+import io.panal.core.sharing.NodeImageMessage;
 import io.panal.core.store.Batch;
 import io.panal.core.store.View;
 import io.panal.core.traffic.RouteHistory;
@@ -48,7 +48,7 @@ import io.panal.core.traffic.RouteTraffic;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Histogram;
 import io.panal.kernel.time.Stopwatch;
-import io.panal.kernel.time.Waits;
+import io.panal.kernel.time.StallMonitor;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -73,7 +73,7 @@ import java.util.function.Predicate;
 /// Every manager has one; it is active while this node leads.
 public final class ManagerRuntime implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRuntime.class.getName());
-    /// The names of the leader's two workers in [Waits].
+    /// The names of the leader's two workers in [StallMonitor].
     public static final String ACTOR = "manager";
 
     public static final String COMMITS = "log";
@@ -130,7 +130,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Log log;
     private final ActorLoop<ManagerEvent, ManagerEffect> loop;
     private final SharingRuntime sharing;
-    private final MemberWork members;
+    private final RaftMembership members;
     private final SharedLiveness liveness;
     private final Backpressure backpressure;
     private final TurnWatchdog watchdog;
@@ -141,7 +141,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Map<Long, ArrayBlockingQueue<Response>> waiting = new ConcurrentHashMap<>();
     private final Map<String, SessionOrders> sessions = new ConcurrentHashMap<>();
     private final Map<Id<Node>, Integer> openRequests = new ConcurrentHashMap<>();
-    private final Map<NodeSession, Opened> opened = new ConcurrentHashMap<>();
+    private final Map<NodeSession, OpenSession> opened = new ConcurrentHashMap<>();
     private final Map<Id<Node>, NodeSession> newest = new ConcurrentHashMap<>();
     private final ExecutorService blockingWork = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("leader-", 0).factory());
@@ -152,8 +152,8 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Histogram transactions = new Histogram();
     private final Histogram turnCpuTimes = new Histogram();
     private final AtomicReference<Neighbours> neighbours = new AtomicReference<>(new Neighbours(View.EMPTY));
-    private volatile Stamp stamp = new Stamp(Instant.EPOCH, Duration.ZERO);
-    private volatile Optional<Waits.Work> commit = Optional.empty();
+    private volatile BatchTime stamp = new BatchTime(Instant.EPOCH, Duration.ZERO);
+    private volatile Optional<StallMonitor.TrackedOperation> commit = Optional.empty();
     private volatile long leadingTerm;
     private volatile Map<Id<Service>, String> quarantined = Map.of();
     private volatile Map<Id<Service>, LoadHistory> loads = Map.of();
@@ -164,7 +164,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private record SessionOrders(NodeSession node, LastOrders last) {}
 
     /// The time of the last batch, and how far it was ahead of the clock.
-    private record Stamp(Instant time, Duration ahead) {
+    private record BatchTime(Instant time, Duration ahead) {
         Instant timeAt(Instant clock) {
             return new SteadyTime(time, ahead).at(clock);
         }
@@ -183,7 +183,7 @@ public final class ManagerRuntime implements AutoCloseable {
     }
 
     /// @param told only the thread of the session's present message uses it, and the clock
-    private record Opened(
+    private record OpenSession(
             Id<Node> node, String session, ClockSkew clock, AtomicReference<Downward.Surroundings> told) {}
 
     ManagerRuntime(Id<Node> self, ClusterState state, Log log, Consumer<String> broken) {
@@ -192,8 +192,8 @@ public final class ManagerRuntime implements AutoCloseable {
         this.log = log;
         this.liveness = new SharedLiveness(state, this::findSession);
         this.backpressure = new Backpressure(state, liveness);
-        ActorLoop.Timekeeping<ManagerEvent> timekeeping =
-                new ActorLoop.Timekeeping<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new);
+        ActorLoop.ClockEvents<ManagerEvent> timekeeping =
+                new ActorLoop.ClockEvents<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new);
         this.loop = new ActorLoop<>(
                         ACTOR,
                         new Manager(Limits.DEFAULT, liveness)
@@ -203,7 +203,7 @@ public final class ManagerRuntime implements AutoCloseable {
                         broken)
                 .recordCpuTimesIn(turnCpuTimes)
                 .start();
-        this.members = new MemberWork(log::member, loop::tell);
+        this.members = new RaftMembership(log::member, loop::tell);
         this.admission = new SessionAdmission(self);
         this.sharing = new SharingRuntime(state, this::findSession, broken);
         this.watchdog = new TurnWatchdog(this, loop, log, liveness);
@@ -242,16 +242,16 @@ public final class ManagerRuntime implements AutoCloseable {
         leadingTerm = term;
     }
 
-    private ManagerEvent.Chance randomNumbers() {
+    private ManagerEvent.RandomSeeds randomNumbers() {
         byte[] bits = new byte[KEY_SEED_BYTES];
         random.nextBytes(bits);
-        return new ManagerEvent.Chance(random.nextLong(), Base64.getEncoder().encodeToString(bits));
+        return new ManagerEvent.RandomSeeds(random.nextLong(), Base64.getEncoder().encodeToString(bits));
     }
 
     void deposed() {
         if (isLeading()) {
             leadingTerm = 0;
-            commit.ifPresent(Waits.Work::close);
+            commit.ifPresent(StallMonitor.TrackedOperation::close);
             LOG.log(INFO, "no longer leading");
             loop.tell(new ManagerEvent.Deposed());
             for (SessionOrders recipient : List.copyOf(sessions.values())) {
@@ -342,9 +342,9 @@ public final class ManagerRuntime implements AutoCloseable {
             return;
         }
         try {
-            Codec.Measured measured = Codec.BINARY.measure(message);
+            Codec.MeasuredMessage measured = Codec.BINARY.measure(message);
             int bytes = measured.memoryBytes();
-            Backpressure.Room room = timeout -> decoded.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            Backpressure.Capacity room = timeout -> decoded.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS);
             boolean hasRoom = room.tryAcquire(Duration.ZERO);
             boolean isExempt = !hasRoom && bytes <= LEASES_BYTES_MAX && backpressure.holdsLeases(from);
             if (!hasRoom && !isExempt && !backpressure.await(from, room)) {
@@ -380,7 +380,7 @@ public final class ManagerRuntime implements AutoCloseable {
             openSession(from, node, hello, bytes);
             return;
         }
-        Opened session = opened.get(from);
+        OpenSession session = opened.get(from);
         if (session == null) {
             from.close("a session must begin with a greeting");
             return;
@@ -436,7 +436,7 @@ public final class ManagerRuntime implements AutoCloseable {
             case Upward.OfImages _
             when bytes > IMAGES_BYTES_MAX ->
                 nodeLog.log(WARNING, "message about images refused, too long node=" + node, () -> "bytes=" + bytes);
-            case Upward.OfImages(NodeWord word) -> {
+            case Upward.OfImages(NodeImageMessage word) -> {
                 if (!sharing.received(node, session.session(), word, bytes)) {
                     from.close(OVERLOADED);
                 }
@@ -455,7 +455,7 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    private void tellSurroundings(NodeSession to, Opened session, Instant clock) {
+    private void tellSurroundings(NodeSession to, OpenSession session, Instant clock) {
         View view = state.view();
         Duration ahead = session.clock().measure(clock, Instant.now());
         view.nodes()
@@ -541,7 +541,7 @@ public final class ManagerRuntime implements AutoCloseable {
                 session,
                 new SessionOrders(
                         from, new LastOrders(hello.description().engine().engineVersion())));
-        opened.put(from, new Opened(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
+        opened.put(from, new OpenSession(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
         newest.put(node, from);
         // This manager led when the session was accepted, and lost the lead before the node's hello: the session
         // was not closed with the others.
@@ -641,7 +641,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     void sessionClosed(NodeSession from) {
         backpressure.onClosed(from);
-        Opened session = opened.remove(from);
+        OpenSession session = opened.remove(from);
         if (session != null) {
             synchronized (admission) {
                 admission.closed(session.node(), session.session());
@@ -675,8 +675,8 @@ public final class ManagerRuntime implements AutoCloseable {
             case ManagerEffect.Propose(long term, long batch, Batch changes) -> {
                 Stopwatch begin = Stopwatch.started();
                 Duration ahead = Duration.between(Instant.now(), changes.at());
-                stamp = new Stamp(changes.at(), ahead.isPositive() ? ahead : Duration.ZERO);
-                Waits.Work committing = Waits.begin(COMMITS, "a commit", COMMIT_LIMIT);
+                stamp = new BatchTime(changes.at(), ahead.isPositive() ? ahead : Duration.ZERO);
+                StallMonitor.TrackedOperation committing = StallMonitor.begin(COMMITS, "a commit", COMMIT_LIMIT);
                 commit = Optional.of(committing);
                 log.submit(term, state.entryOf(changes), outcome -> {
                     committing.close();
@@ -738,7 +738,7 @@ public final class ManagerRuntime implements AutoCloseable {
     public void close() {
         watchdog.close();
         loop.close();
-        commit.ifPresent(Waits.Work::close);
+        commit.ifPresent(StallMonitor.TrackedOperation::close);
         sharing.close();
         blockingWork.shutdownNow();
     }

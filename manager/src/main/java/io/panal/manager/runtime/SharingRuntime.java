@@ -7,8 +7,8 @@ import io.panal.core.agent.Downward;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.core.sharing.NodeWord;
-import io.panal.core.sharing.Sharing;
+import io.panal.core.sharing.NodeImageMessage;
+import io.panal.core.sharing.ImageDistribution;
 import io.panal.core.sharing.SharingEffect;
 import io.panal.core.sharing.SharingEvent;
 import io.panal.core.store.View;
@@ -30,7 +30,7 @@ final class SharingRuntime implements AutoCloseable {
         this.state = state;
         this.sessions = sessions;
         this.loop = new ActorLoop<>(
-                        "sharing", new Guarded(), () -> new SharingEvent.Woken(state.view()), this::perform, broken)
+                        "sharing", new GuardedSharing(), () -> new SharingEvent.Woken(state.view()), this::perform, broken)
                 .start();
         this.unwatch = state.watch((before, _, after) -> {
             if (!keeper(before).equals(keeper(after))) {
@@ -40,19 +40,19 @@ final class SharingRuntime implements AutoCloseable {
     }
 
     /// Ends the session of a node whose message causes an exception.
-    private final class Guarded implements Actor<SharingEvent, SharingEffect> {
-        private final Sharing sharing = new Sharing();
+    private final class GuardedSharing implements Actor<SharingEvent, SharingEffect> {
+        private final ImageDistribution sharing = new ImageDistribution();
 
         @Override
         public List<SharingEffect> on(SharingEvent event, Instant now) {
             try {
                 return sharing.on(event, now);
             } catch (RuntimeException failure) {
-                if (!(event instanceof SharingEvent.Said said)) {
+                if (!(event instanceof SharingEvent.MessageReceived said)) {
                     throw failure;
                 }
                 sessions.apply(said.session()).ifPresent(node -> node.close("the leader has failed: " + failure));
-                return sharing.on(new SharingEvent.Left(said.node(), said.session(), said.view()), now);
+                return sharing.on(new SharingEvent.SessionClosed(said.node(), said.session(), said.view()), now);
             }
         }
 
@@ -68,12 +68,12 @@ final class SharingRuntime implements AutoCloseable {
 
     /// @param bytes what the message takes in memory
     /// @return false if the actor is so far behind that the message was not passed on
-    boolean received(Id<Node> node, String session, NodeWord word, int bytes) throws InterruptedException {
-        return loop.offer(new SharingEvent.Said(node, session, word, state.view()), bytes, ManagerRuntime.ROOM_TIMEOUT);
+    boolean received(Id<Node> node, String session, NodeImageMessage word, int bytes) throws InterruptedException {
+        return loop.offer(new SharingEvent.MessageReceived(node, session, word, state.view()), bytes, ManagerRuntime.ROOM_TIMEOUT);
     }
 
     void sessionClosed(Id<Node> node, String session) {
-        loop.tell(new SharingEvent.Left(node, session, state.view()));
+        loop.tell(new SharingEvent.SessionClosed(node, session, state.view()));
     }
 
     private void perform(SharingEffect effect) {

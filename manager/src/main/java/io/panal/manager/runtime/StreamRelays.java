@@ -30,27 +30,27 @@ public final class StreamRelays {
     /// snapshots, has a third of this.
     static final int MESSAGE_BYTES_MAX = 1 << 20;
 
-    private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
+    private final Map<String, PendingRelay> waiting = new ConcurrentHashMap<>();
 
     /// A request to the leader for a relayed stream.
     ///
     /// @param number identifies the stream to the asking manager
     /// @param asker the manager that asks
     /// @param request base 64
-    record Order(String number, Id<Node> asker, Id<Node> node, String kind, String request) {}
+    record RelayRequest(String number, Id<Node> asker, Id<Node> node, String kind, String request) {}
 
-    private record Waiting(BlockingQueue<ByteStream> arrived, CountDownLatch done) {}
+    private record PendingRelay(BlockingQueue<ByteStream> arrived, CountDownLatch done) {}
 
     /// Opens a stream to a node through the leader.
     public ByteStream open(ManagerRole manager, Id<Node> self, Id<Node> node, String kind, byte[] request)
             throws IOException, InterruptedException {
         String number = Ids.fresh();
-        Waiting awaited = new Waiting(new LinkedBlockingQueue<>(), new CountDownLatch(1));
+        PendingRelay awaited = new PendingRelay(new LinkedBlockingQueue<>(), new CountDownLatch(1));
         waiting.put(number, awaited);
         boolean isTaken = false;
         try {
-            Order order =
-                    new Order(number, self, node, kind, Base64.getEncoder().encodeToString(request));
+            RelayRequest order =
+                    new RelayRequest(number, self, node, kind, Base64.getEncoder().encodeToString(request));
             Optional<String> refusal = manager.relay(order, TIMEOUT);
             if (refusal.isPresent()) {
                 throw new IOException(refusal.get());
@@ -71,7 +71,7 @@ public final class StreamRelays {
 
     /// Handles a stream that the leader opened on request; returns when the stream has been read to its end.
     public void arrived(byte[] number, ByteStream stream) throws InterruptedException {
-        Waiting awaited = waiting.get(new String(number, StandardCharsets.UTF_8));
+        PendingRelay awaited = waiting.get(new String(number, StandardCharsets.UTF_8));
         if (awaited == null) {
             stream.abort("the stream's requester has left");
             return;
@@ -81,7 +81,7 @@ public final class StreamRelays {
     }
 
     /// Relays a node's messages on a new thread.
-    static void relay(NodeSession from, NodeSession to, Order order) {
+    static void relay(NodeSession from, NodeSession to, RelayRequest order) {
         Thread _ = Thread.ofVirtual().name("relay").start(() -> {
             byte[] request = Base64.getDecoder().decode(order.request());
             try (ByteStream sink = to.open(KIND, order.number().getBytes(StandardCharsets.UTF_8))) {

@@ -1,16 +1,16 @@
 package io.panal.manager.runtime;
 
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
-import io.panal.consensus.identity.ExternalAuthority;
-import io.panal.consensus.identity.GivenRoots;
+import io.panal.consensus.identity.ExternalCaSigner;
+import io.panal.consensus.identity.UserRootCas;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
-import io.panal.consensus.identity.TlsFacts;
+import io.panal.consensus.identity.TlsInfos;
 import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.KeyMaker;
 import io.panal.core.model.Cluster;
@@ -39,26 +39,26 @@ public final class SwarmKeys implements KeyMaker {
 
     @Override
     public Cluster.Rotation rotation(
-            Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
-        Optional<Authority> signer = certificate.isEmpty()
-                ? Optional.of(Authority.create(Instant.now()))
-                : GivenRoots.authority(certificate, key);
-        X509Certificate next = signer.map(Authority::certificate).orElseGet(() -> GivenRoots.certificate(certificate));
+            Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals) {
+        Optional<CertificateAuthority> signer = certificate.isEmpty()
+                ? Optional.of(CertificateAuthority.create(Instant.now()))
+                : UserRootCas.authority(certificate, key);
+        X509Certificate next = signer.map(CertificateAuthority::certificate).orElseGet(() -> UserRootCas.certificate(certificate));
         String text = Pem.text(List.of(next));
         return new Cluster.Rotation(
                 text,
-                signer.map(Authority::keyText).orElse(""),
+                signer.map(CertificateAuthority::keyText).orElse(""),
                 text.equals(present.caCertificate())
                         ? ""
                         : Pem.text(List.of(crossSigned(present, next, signer, externals))),
                 tokens(next),
-                TlsFacts.of(next),
+                TlsInfos.of(next),
                 signer.isPresent() ? "" : generationKey());
     }
 
     private X509Certificate crossSigned(
-            Cluster.Authority present, X509Certificate next, Optional<Authority> signer, List<ExternalCa> externals) {
-        Optional<Authority> root = root(present);
+            Cluster.RootCa present, X509Certificate next, Optional<CertificateAuthority> signer, List<ExternalCa> externals) {
+        Optional<CertificateAuthority> root = root(present);
         if (root.isPresent()) {
             return root.get().endorse(next, Instant.now());
         }
@@ -73,7 +73,7 @@ public final class SwarmKeys implements KeyMaker {
                     "no external CA signs for the present root: wait until the rotation in progress has ended");
         }
         try {
-            return new ExternalAuthority(
+            return new ExternalCaSigner(
                             certificates(present.caCertificate()).getFirst(), List.of(), urls, identity.get())
                     .endorse(signer.get());
         } catch (IOException failed) {
@@ -84,7 +84,7 @@ public final class SwarmKeys implements KeyMaker {
 
     /// The trial certificate names no swarm, and its key is discarded.
     @Override
-    public void tryOut(Cluster.Authority authority, List<ExternalCa> externals) {
+    public void tryOut(Cluster.RootCa authority, List<ExternalCa> externals) {
         try {
             Credentials _ = external(authority, externals, identity.get())
                     .orElseThrow()
@@ -97,7 +97,7 @@ public final class SwarmKeys implements KeyMaker {
 
     /// Creates the key that signs generations for an external root. No node accepts its certificates.
     public static String generationKey() {
-        Authority key = Authority.create(Instant.now());
+        CertificateAuthority key = CertificateAuthority.create(Instant.now());
         return key.certificateText() + key.keyText();
     }
 
@@ -114,36 +114,36 @@ public final class SwarmKeys implements KeyMaker {
     }
 
     /// Returns the root that every node trusts; empty if the swarm lacks its key.
-    static Optional<Authority> root(Cluster.Authority authority) {
+    static Optional<CertificateAuthority> root(Cluster.RootCa authority) {
         return Optional.of(authority.caKey())
                 .filter(key -> !key.isEmpty())
                 .map(key -> readable(authority.caCertificate(), key));
     }
 
     /// Reads the result of [#generationKey]; empty if the swarm has the root's key.
-    static Optional<Authority> standIn(Cluster.Authority authority) {
+    static Optional<CertificateAuthority> standIn(Cluster.RootCa authority) {
         return Optional.of(authority.generationKey())
                 .filter(text -> !text.isEmpty())
                 .map(text -> readable(text, text));
     }
 
     /// Returns the servers that sign certificates now; empty if the swarm signs them itself.
-    public static Optional<ExternalAuthority> external(
-            Cluster.Authority authority, List<ExternalCa> externals, Optional<Identity> caller) {
+    public static Optional<ExternalCaSigner> external(
+            Cluster.RootCa authority, List<ExternalCa> externals, Optional<Identity> caller) {
         List<String> urls = ExternalCa.urls(externals, authority.signingRoot());
         if (urls.isEmpty()) {
             return Optional.empty();
         }
         String crossSigned =
                 authority.rotation().map(Cluster.Rotation::crossSigned).orElse("");
-        return Optional.of(new ExternalAuthority(
+        return Optional.of(new ExternalCaSigner(
                 certificates(authority.signingRoot()).getFirst(), certificates(crossSigned), urls, caller));
     }
 
     /// Returns the root that signs certificates now. During a rotation the trusted root has signed it.
     ///
     /// The swarm must have its key.
-    public static Authority signer(Cluster.Authority authority) {
+    public static CertificateAuthority signer(Cluster.RootCa authority) {
         return authority
                 .rotation()
                 .map(next -> readable(next.caCertificate(), next.caKey()).endorsedBy(certificates(next.crossSigned())))
@@ -162,9 +162,9 @@ public final class SwarmKeys implements KeyMaker {
                     .orElseThrow()
                     .credentials(name, roots);
         }
-        Authority signer = signer(cluster.authority());
+        CertificateAuthority signer = signer(cluster.authority());
         KeyPair key = SigningRequest.newKey();
-        Duration validity = cluster.spec().caConfig().nodeCertExpiry().orElse(Authority.NODE_VALIDITY);
+        Duration validity = cluster.spec().caConfig().nodeCertExpiry().orElse(CertificateAuthority.NODE_VALIDITY);
         return new Credentials(
                 key.getPrivate(),
                 signer.chain(signer.issue(new SigningRequest(key.getPublic()), name, Instant.now(), validity)),
@@ -180,9 +180,9 @@ public final class SwarmKeys implements KeyMaker {
         }
     }
 
-    private static Authority readable(String certificate, String key) {
+    private static CertificateAuthority readable(String certificate, String key) {
         try {
-            return Authority.read(certificate, key);
+            return CertificateAuthority.read(certificate, key);
         } catch (IOException unreadable) {
             throw new IllegalStateException("cannot read the swarm's CA", unreadable);
         }

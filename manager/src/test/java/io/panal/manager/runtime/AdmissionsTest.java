@@ -2,7 +2,7 @@ package io.panal.manager.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
@@ -37,7 +37,7 @@ class AdmissionsTest {
     private static final NodeName DEMOTED = new NodeName("demoted", NodeRole.MANAGER, "cluster");
 
     private final ClusterState state = new ClusterState();
-    private final Authority authority = Authority.create(Instant.now());
+    private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
     private final KeyPair key = SigningRequest.newKey();
     private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new SilentLog(), _ -> {});
     private final Admissions admissions = new Admissions(state, Optional.empty(), runtime, Optional::empty);
@@ -91,12 +91,12 @@ class AdmissionsTest {
         assertThat(name(admissions.renew(DEMOTED)).role()).isEqualTo(NodeRole.MANAGER);
     }
 
-    private X509Certificate expired(Authority by, NodeName name) {
+    private X509Certificate expired(CertificateAuthority by, NodeName name) {
         return by.issue(
                 new SigningRequest(key.getPublic()),
                 name,
                 Instant.now().minus(Duration.ofDays(100)),
-                Authority.NODE_VALIDITY);
+                CertificateAuthority.NODE_VALIDITY);
     }
 
     private Cluster.JoinTokens tokens() {
@@ -116,7 +116,7 @@ class AdmissionsTest {
     @Test
     void nobodyReturnsWithoutTheNodesKeyItsCertificateAndATokenOfItsRole() {
         X509Certificate certificate = expired(authority, DEMOTED);
-        X509Certificate foreign = expired(Authority.create(Instant.now()), DEMOTED);
+        X509Certificate foreign = expired(CertificateAuthority.create(Instant.now()), DEMOTED);
         String token = tokens().worker();
 
         assertThat(List.of(

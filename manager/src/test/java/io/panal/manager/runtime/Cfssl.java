@@ -1,6 +1,6 @@
 package io.panal.manager.runtime;
 
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
@@ -25,12 +25,12 @@ final class Cfssl implements AutoCloseable {
               "profiles": {"CA": {"expiry": "100h", "usages": ["cert sign"], "ca_constraint": {"is_ca": true}}}}}
             """;
 
-    private final Authority root;
+    private final CertificateAuthority root;
     private final int port;
     private final Process process;
 
     /// @param clients PEM of the roots whose certificates it demands; empty to demand none
-    Cfssl(Path parent, Authority root, String profiles, String clients) throws IOException, InterruptedException {
+    Cfssl(Path parent, CertificateAuthority root, String profiles, String clients) throws IOException, InterruptedException {
         this.root = root;
         try (var free = new ServerSocket(0)) {
             port = free.getLocalPort();
@@ -40,7 +40,7 @@ final class Cfssl implements AutoCloseable {
                 new SigningRequest(key.getPublic()),
                 new NodeName("localhost", NodeRole.WORKER, "ca"),
                 Instant.now(),
-                Authority.NODE_VALIDITY);
+                CertificateAuthority.NODE_VALIDITY);
         var files = Map.of(
                 "ca",
                 root.certificateText(),

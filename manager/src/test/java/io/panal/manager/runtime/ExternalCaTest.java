@@ -3,20 +3,20 @@ package io.panal.manager.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
-import io.panal.consensus.identity.TlsFacts;
+import io.panal.consensus.identity.TlsInfos;
 import io.panal.consensus.link.CertificateRequests;
-import io.panal.consensus.link.CertificateRequests.Joined;
+import io.panal.consensus.link.CertificateRequests.CertificateResult;
 import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.InitSettings;
 import io.panal.core.api.Query;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.ExternalCa;
@@ -40,7 +40,7 @@ class ExternalCaTest {
     @TempDir
     Path directory;
 
-    private final Authority outside = Authority.create(Instant.now());
+    private final CertificateAuthority outside = CertificateAuthority.create(Instant.now());
     private final List<Cfssl> servers = new ArrayList<>();
     private Managers managers;
     private Managers.Member first;
@@ -57,12 +57,12 @@ class ExternalCaTest {
         managers.close();
     }
 
-    private ExternalCa serve(Authority root, String profiles, String clients) throws Exception {
+    private ExternalCa serve(CertificateAuthority root, String profiles, String clients) throws Exception {
         servers.add(new Cfssl(directory, root, profiles, clients));
         return servers.getLast().entry();
     }
 
-    private ExternalCa serve(Authority root, String profiles) throws Exception {
+    private ExternalCa serve(CertificateAuthority root, String profiles) throws Exception {
         return serve(root, profiles, managers.authority.certificateText());
     }
 
@@ -79,7 +79,7 @@ class ExternalCaTest {
                 Codec.JSON.tree(Map.of("CAConfig", settings)).toString(),
                 "");
         ApiResult result = new ClusterApi(Ids::fresh, new SwarmKeys(() -> Optional.of(first.identity)))
-                .handle(request, first.manager().view(), new Standing.Manager(first.id(), Optional.of(first.id())));
+                .handle(request, first.manager().view(), new SwarmStanding.Manager(first.id(), Optional.of(first.id())));
         if (result instanceof ApiResult.Submit submit) {
             Managers.done(first, submit.command());
             return "";
@@ -87,7 +87,7 @@ class ExternalCaTest {
         return result.toString();
     }
 
-    private String rotate(Authority root, ExternalCa... externals) throws InterruptedException {
+    private String rotate(CertificateAuthority root, ExternalCa... externals) throws InterruptedException {
         return update(Map.of("SigningCACert", root.certificateText(), "ExternalCAs", List.of(externals)));
     }
 
@@ -103,11 +103,11 @@ class ExternalCaTest {
         assertThat(rotate(outside, down, serve(outside, Cfssl.PROFILES))).isEmpty();
 
         Identity worker = managers.enrolled(first, NodeRole.WORKER);
-        var renewed = (Joined.Admitted) CertificateRequests.renew(first.address(), worker, Managers.LIMIT);
+        var renewed = (CertificateResult.Admitted) CertificateRequests.renew(first.address(), worker, Managers.LIMIT);
 
         renewed.credentials().certificate().verify(outside.certificate().getPublicKey());
         assertThat(renewed.credentials().name()).isEqualTo(worker.name());
-        assertThat(TlsFacts.of(renewed.credentials()))
+        assertThat(TlsInfos.of(renewed.credentials()))
                 .isEqualTo(cluster().authority().desired());
     }
 
@@ -120,7 +120,7 @@ class ExternalCaTest {
                 JoinToken.parse(managers.token(first, NodeRole.MANAGER)).orElseThrow();
         assertThat(CertificateRequests.join(first.address(), SigningRequest.newKey(), token, "", Managers.LIMIT))
                 .isInstanceOfSatisfying(
-                        Joined.Refused.class,
+                        CertificateResult.Refused.class,
                         refused -> assertThat(refused.reason()).contains("/sign: cannot connect"));
         assertThat(first.manager().view().nodes().all()).hasSize(1);
         assertThat(update(Map.of())).as("other settings can change").isEmpty();
@@ -142,7 +142,7 @@ class ExternalCaTest {
 
         assertThat(update(Map.of("ForceRotate", 1))).isEmpty();
 
-        assertThat(TlsFacts.of(managers.enrolled(first, NodeRole.WORKER).credentials()))
+        assertThat(TlsInfos.of(managers.enrolled(first, NodeRole.WORKER).credentials()))
                 .isEqualTo(cluster().authority().desired());
         assertThat(cluster().rotated().spec().caConfig().externalCas()).isEmpty();
     }
@@ -157,7 +157,7 @@ class ExternalCaTest {
 
         first.manager().consensus().removeOthers();
         first.manager().close();
-        first.sit(new ManagerRole.Beginning.Restart());
+        first.sit(new ManagerRole.StartMode.Restart());
         Managers.await("its lead", () -> Managers.leads(first.manager()));
         first.manager().announce();
 
@@ -209,16 +209,16 @@ class ExternalCaTest {
         var settings =
                 new InitSettings(Codec.JSON.tree(Map.of("CAConfig", given)).toString(), Optional.empty());
 
-        var founding = Managers.founding(settings, first.details, Authority.create(Instant.now()));
+        var founding = Managers.founding(settings, first.details, CertificateAuthority.create(Instant.now()));
 
         founding.credentials().certificate().verify(outside.certificate().getPublicKey());
     }
 
-    private Founding founding(ExternalCa external) throws IOException {
+    private NewSwarm founding(ExternalCa external) throws IOException {
         String spec = Codec.JSON
                 .tree(Cluster.ClusterSpec.DEFAULT.signedBy(List.of(external)))
                 .toString();
         return Managers.founding(
-                new InitSettings(spec, Optional.empty()), first.details, Authority.create(Instant.now()));
+                new InitSettings(spec, Optional.empty()), first.details, CertificateAuthority.create(Instant.now()));
     }
 }

@@ -27,11 +27,11 @@ class ManagerCallsTest {
     private final ClusterState state = new ClusterState();
     private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new NoLog(), _ -> {});
     private boolean isLeader = true;
-    private final ManagerCalls reception = new ManagerCalls(state, runtime, Optional::empty, new ToldLead());
+    private final ManagerCalls reception = new ManagerCalls(state, runtime, Optional::empty, new FakeLeadership());
     private long index;
     private int announcements;
 
-    private final class ToldLead implements ManagerCalls.Lead {
+    private final class FakeLeadership implements ManagerCalls.LeaderOperations {
         @Override
         public boolean isConfirmed(Duration timeout) {
             return isLeader;

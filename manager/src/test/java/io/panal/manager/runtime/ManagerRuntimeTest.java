@@ -52,7 +52,7 @@ class ManagerRuntimeTest {
     private final ClusterState state = new ClusterState();
     private final SilentLog log = new SilentLog();
     private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, log, _ -> {});
-    private final Told session = new Told();
+    private final RecordingSession session = new RecordingSession();
 
     /// Commits nothing by itself.
     private static final class SilentLog implements ManagerRuntime.Log {
@@ -78,7 +78,7 @@ class ManagerRuntimeTest {
         }
     }
 
-    private static final class Told implements NodeSession {
+    private static final class RecordingSession implements NodeSession {
         private final List<LeaseGrant> grants = Collections.synchronizedList(new ArrayList<>());
         private final List<String> closed = Collections.synchronizedList(new ArrayList<>());
         /// The leader's actor stands still when it ends this session while a test holds this.
@@ -288,7 +288,7 @@ class ManagerRuntimeTest {
         byte[] hello = Codec.BINARY.write(new Upward.Hello(
                 Managers.description(), "", "192.168.0.2:2377"));
         for (int i = 0; i <= Limits.DEFAULT.waitingRequests(); i++) {
-            var next = new Told();
+            var next = new RecordingSession();
             runtime.received(next, hello);
             runtime.sessionClosed(next);
         }

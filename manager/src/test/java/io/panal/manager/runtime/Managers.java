@@ -1,6 +1,6 @@
 package io.panal.manager.runtime;
 
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
 import io.panal.consensus.identity.Identity;
@@ -8,7 +8,7 @@ import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
-import io.panal.consensus.identity.TlsFacts;
+import io.panal.consensus.identity.TlsInfos;
 import io.panal.consensus.link.CertificateRequests;
 import io.panal.consensus.link.ManagerLinks;
 import io.panal.consensus.log.ConsensusSettings;
@@ -39,7 +39,7 @@ final class Managers implements AutoCloseable {
 
     private final Path directory;
     private final String host;
-    final Authority authority = Authority.create(Instant.now());
+    final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
     final String cluster = Ids.fresh();
     private final List<Member> members = new ArrayList<>();
 
@@ -83,13 +83,13 @@ final class Managers implements AutoCloseable {
             return manager;
         }
 
-        ManagerRole sit(ManagerRole.Beginning beginning) throws IOException {
+        ManagerRole sit(ManagerRole.StartMode beginning) throws IOException {
             manager = new ManagerRole(
                     settings(),
                     identity,
                     beginning,
                     links,
-                    new ManagerRole.Endings(() -> {}, () -> {}, leftOut::add, _ -> {}));
+                    new ManagerRole.ExitCallbacks(() -> {}, () -> {}, leftOut::add, _ -> {}));
             return manager;
         }
 
@@ -121,7 +121,7 @@ final class Managers implements AutoCloseable {
 
     static Node.Description description() {
         return new Node.Description("host", new TaskSpec.Platform("x86_64", "linux"), new TaskSpec.Resources(2_000_000_000L, 4L << 30, List.of()),
-                new Node.Engine("0", Map.of(), List.of()), TlsFacts.NONE, List.of());
+                new Node.Engine("0", Map.of(), List.of()), TlsInfos.NONE, List.of());
     }
 
     /// Creates the first manager; it leads when this returns.
@@ -133,18 +133,18 @@ final class Managers implements AutoCloseable {
         Details details = details(cluster, Ids.fresh());
         var founding = founding(settings, details, authority);
         Member first = new Member(details, new Identity(founding.credentials()));
-        ManagerRole manager = first.sit(new ManagerRole.Beginning.Bootstrap());
+        ManagerRole manager = first.sit(new ManagerRole.StartMode.Bootstrap());
         await("the first leader", () -> leads(manager));
         var create = new Command.CreateCluster(
-                founding.cluster(), Node.admitted(new Id<>(details.nodeId()), Node.Role.MANAGER, host).managingAt(details.advertiseAddress()).arrived(new Node.Arrival(description(), Node.Availability.ACTIVE, host)));
+                founding.cluster(), Node.admitted(new Id<>(details.nodeId()), Node.Role.MANAGER, host).managingAt(details.advertiseAddress()).arrived(new Node.JoinInfo(description(), Node.Availability.ACTIVE, host)));
         // On a busy host the first leadership may be lost and regained at once.
         await("the swarm", () -> isDone(first, create));
         return first;
     }
 
-    static Founding founding(InitSettings settings, Details first, Authority authority)
+    static NewSwarm founding(InitSettings settings, Details first, CertificateAuthority authority)
             throws IOException {
-        return Founding.of(
+        return NewSwarm.of(
                 settings,
                 new Cluster.Addressing(List.of(), 0, 4789),
                 new NodeName(first.nodeId(), NodeRole.MANAGER, first.clusterId()),
@@ -189,7 +189,7 @@ final class Managers implements AutoCloseable {
                 JoinToken.parse(token(at, role)).orElseThrow(),
                 "",
                 LIMIT);
-        if (joined instanceof CertificateRequests.Joined.Admitted(Credentials credentials)) {
+        if (joined instanceof CertificateRequests.CertificateResult.Admitted(Credentials credentials)) {
             return new Identity(credentials);
         }
         throw new AssertionError("not admitted: " + joined);
@@ -199,7 +199,7 @@ final class Managers implements AutoCloseable {
         Identity identity = enrolled(at, NodeRole.MANAGER);
         Member joined = new Member(details(cluster, identity.name().nodeId()), identity);
         var introduction = joined.links.introduce(at.address(), LIMIT);
-        ManagerRole manager = joined.sit(new ManagerRole.Beginning.Join(introduction));
+        ManagerRole manager = joined.sit(new ManagerRole.StartMode.Join(introduction));
         joined.links.join(at.address(), manager.consensus(), LIMIT);
 
         return joined;

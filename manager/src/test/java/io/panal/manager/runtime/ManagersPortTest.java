@@ -13,7 +13,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.kernel.testing.RequiresRoot;
 import io.panal.kernel.time.Deadline;
-import io.panal.manager.runtime.RawCalls.Said;
+import io.panal.manager.runtime.RawCalls.CallResponse;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.nio.charset.StandardCharsets;
@@ -89,7 +89,7 @@ class ManagersPortTest {
         for (Identity claimant : List.of(previousManager(), managers.enrolled(first, NodeRole.MANAGER))) {
             try (var calls = new RawCalls(first.address(), Optional.of(claimant))) {
                 for (byte[] proof : List.of(new byte[0], new byte[70], managers.authority.sign(statement(1)))) {
-                    Said said = calls.call("Announce", RawCalls.announcement(LATER_GENERATION, proof));
+                    CallResponse said = calls.call("Announce", RawCalls.announcement(LATER_GENERATION, proof));
                     assertThat(said.code()).isEqualTo(Status.Code.OK);
                 }
             }
@@ -102,7 +102,7 @@ class ManagersPortTest {
     @Test
     void aGenerationSignedByTheRootIsAcceptedFromAnyNode() throws Exception {
         try (var calls = new RawCalls(first.address(), Optional.of(previousManager()))) {
-            Said _ = calls.call(
+            CallResponse _ = calls.call(
                     "Announce",
                     RawCalls.announcement(LATER_GENERATION, managers.authority.sign(statement(LATER_GENERATION))));
         }
@@ -114,7 +114,7 @@ class ManagersPortTest {
     void aNodeThatIsNoManagerLearnsNoAddressesAndIsNotStored() throws Exception {
         Identity previous = previousManager();
         try (var calls = new RawCalls(first.address(), Optional.of(previous))) {
-            Said said = calls.call("Announce", RawCalls.announcement(1, new byte[0]));
+            CallResponse said = calls.call("Announce", RawCalls.announcement(1, new byte[0]));
 
             var in = new DataInputStream(new ByteArrayInputStream(said.content()));
             assertThat(in.readLong()).isEqualTo(1);
@@ -150,7 +150,7 @@ class ManagersPortTest {
 
     private void assertRefused(Optional<Identity> caller, String call, String reason) throws Exception {
         try (var calls = new RawCalls(first.address(), caller)) {
-            Said said = calls.call(call, new byte[] {ManagerCalls.VERSION});
+            CallResponse said = calls.call(call, new byte[] {ManagerCalls.VERSION});
             assertThat(said.code()).as(call).isEqualTo(Status.Code.PERMISSION_DENIED);
             assertThat(said.reason())
                     .isEqualTo(reason.formatted(
@@ -164,7 +164,7 @@ class ManagersPortTest {
         try (var calls = new RawCalls(first.address(), Optional.of(patient))) {
             assertThat(calls.call("Forward", new byte[] {ManagerCalls.VERSION}).code())
                     .isEqualTo(Status.Code.OK);
-            RawCalls.Opened opened = calls.new Opened("panal.Link", "Forward");
+            RawCalls.OpenCall opened = calls.new OpenCall("panal.Link", "Forward");
             demote(patient);
 
             assertThat(opened.send(new byte[] {ManagerCalls.VERSION}).code()).isEqualTo(Status.Code.PERMISSION_DENIED);
@@ -180,7 +180,7 @@ class ManagersPortTest {
             RawCalls.text(out, "");
         });
         try (var calls = new RawCalls(first.address(), Optional.empty())) {
-            Said said = calls.call("Enroll", request);
+            CallResponse said = calls.call("Enroll", request);
             assertThat(new String(said.content(), StandardCharsets.UTF_8))
                     .contains("A valid join token is necessary to join this cluster");
         }
@@ -189,7 +189,7 @@ class ManagersPortTest {
     @Test
     void largeRequestsWithoutACertificateAreNotRead() throws Exception {
         try (var calls = new RawCalls(first.address(), Optional.empty())) {
-            Said said = calls.call("Enroll", new byte[20 << 10]);
+            CallResponse said = calls.call("Enroll", new byte[20 << 10]);
             assertThat(said.code()).isEqualTo(Status.Code.PERMISSION_DENIED);
             assertThat(said.reason()).isEqualTo("a request to join may have at most 16 KiB");
             assertThat(calls.call("Enroll", new byte[1 << 20]).code()).isEqualTo(Status.Code.UNAVAILABLE);
@@ -199,9 +199,9 @@ class ManagersPortTest {
     @Test
     void aStrangerThatOpensManyCallsLosesItsConnection() throws Exception {
         try (var calls = new RawCalls(first.address(), Optional.empty())) {
-            RawCalls.Opened oldest = calls.new Opened("panal.Link", "Enroll");
+            RawCalls.OpenCall oldest = calls.new OpenCall("panal.Link", "Enroll");
             for (int i = 0; i < 20; i++) {
-                calls.new Opened("panal.Link", "Enroll").hold(new byte[1]);
+                calls.new OpenCall("panal.Link", "Enroll").hold(new byte[1]);
             }
 
             // gRPC sends what waits only when a request ends.
@@ -214,7 +214,7 @@ class ManagersPortTest {
     @Test
     void compressedRequestsWithoutACertificateAreRefused() throws Exception {
         try (var calls = new RawCalls(first.address(), Optional.empty())) {
-            Said said = calls.callCompressed("Enroll", new byte[4 << 20]);
+            CallResponse said = calls.callCompressed("Enroll", new byte[4 << 20]);
 
             assertThat(said.code()).isEqualTo(Status.Code.UNIMPLEMENTED);
         }
@@ -228,9 +228,9 @@ class ManagersPortTest {
         byte[] large = new byte[4 << 20];
         try (var calls = new RawCalls(first.address(), Optional.of(removed));
                 var others = new RawCalls(first.address(), Optional.of(worker))) {
-            List<RawCalls.Opened> open = new ArrayList<>();
+            List<RawCalls.OpenCall> open = new ArrayList<>();
             for (int i = 0; i < 8; i++) {
-                RawCalls.Opened call = calls.new Opened("panal.Link", "Enroll");
+                RawCalls.OpenCall call = calls.new OpenCall("panal.Link", "Enroll");
                 call.hold(large);
                 open.add(call);
             }
@@ -256,7 +256,7 @@ class ManagersPortTest {
         // there instead.
         first.manager().consensus().removeOthers();
         first.manager().close();
-        first.sit(new ManagerRole.Beginning.Restart());
+        first.sit(new ManagerRole.StartMode.Restart());
         first.manager().announce();
         Managers.await("the word of it", () -> second.leftOut.contains(2L) && third.leftOut.contains(2L));
         second.manager().close();
@@ -264,10 +264,10 @@ class ManagersPortTest {
 
         assertThat(Consensus.bringBack(second.settings(), aside)).isTrue();
         second.leftOut.clear();
-        second.sit(new ManagerRole.Beginning.Restart());
+        second.sit(new ManagerRole.StartMode.Restart());
         second.manager().consensus().removeOthers();
         second.manager().close();
-        second.sit(new ManagerRole.Beginning.Restart());
+        second.sit(new ManagerRole.StartMode.Restart());
         Managers.await("its lead", () -> Managers.leads(second.manager()));
         Managers.done(second, new Command.ForceNewCluster(second.id(), second.address()));
         second.manager().announce();

@@ -30,9 +30,9 @@ final class RawCalls implements AutoCloseable {
     /// The response to a call.
     ///
     /// @param content empty if it was refused
-    record Said(Status.Code code, String reason, byte[] content) {}
+    record CallResponse(Status.Code code, String reason, byte[] content) {}
 
-    private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+    private static final class BytesMarshaller implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] content) {
             return new ByteArrayInputStream(content);
@@ -63,21 +63,21 @@ final class RawCalls implements AutoCloseable {
     }
 
     /// A call that is open, but not complete.
-    final class Opened {
-        private final CompletableFuture<Said> said = new CompletableFuture<>();
+    final class OpenCall {
+        private final CompletableFuture<CallResponse> said = new CompletableFuture<>();
         private final ClientCall<byte[], byte[]> call;
 
-        Opened(String service, String name) {
+        OpenCall(String service, String name) {
             this(service, name, CallOptions.DEFAULT);
         }
 
-        private Opened(String service, String name, CallOptions options) {
+        private OpenCall(String service, String name, CallOptions options) {
             call = channel.newCall(
                     MethodDescriptor.<byte[], byte[]>newBuilder()
                             .setType(MethodDescriptor.MethodType.UNARY)
                             .setFullMethodName(MethodDescriptor.generateFullMethodName(service, name))
-                            .setRequestMarshaller(new Bytes())
-                            .setResponseMarshaller(new Bytes())
+                            .setRequestMarshaller(new BytesMarshaller())
+                            .setResponseMarshaller(new BytesMarshaller())
                             .build(),
                     options.withDeadlineAfter(20, TimeUnit.SECONDS));
             call.start(
@@ -91,7 +91,7 @@ final class RawCalls implements AutoCloseable {
 
                         @Override
                         public void onClose(Status status, Metadata trailers) {
-                            said.complete(new Said(status.getCode(), String.valueOf(status.getDescription()), content));
+                            said.complete(new CallResponse(status.getCode(), String.valueOf(status.getDescription()), content));
                         }
                     },
                     new Metadata());
@@ -103,31 +103,31 @@ final class RawCalls implements AutoCloseable {
             call.sendMessage(request);
         }
 
-        Optional<Said> said() {
+        Optional<CallResponse> said() {
             return Optional.ofNullable(said.getNow(null));
         }
 
-        Said send(byte[] request) throws Exception {
+        CallResponse send(byte[] request) throws Exception {
             call.sendMessage(request);
             call.halfClose();
             return said.get(30, TimeUnit.SECONDS);
         }
     }
 
-    Said call(String name, byte[] request) throws Exception {
-        return new Opened("panal.Link", name).send(request);
+    CallResponse call(String name, byte[] request) throws Exception {
+        return new OpenCall("panal.Link", name).send(request);
     }
 
-    Said callCompressed(String name, byte[] request) throws Exception {
-        return new Opened("panal.Link", name, CallOptions.DEFAULT.withCompression("gzip")).send(request);
+    CallResponse callCompressed(String name, byte[] request) throws Exception {
+        return new OpenCall("panal.Link", name, CallOptions.DEFAULT.withCompression("gzip")).send(request);
     }
 
     /// Writes a request in the protocol's format.
-    interface Writing {
+    interface RequestWriter {
         void to(DataOutputStream out) throws IOException;
     }
 
-    static byte[] bytes(Writing writing) throws IOException {
+    static byte[] bytes(RequestWriter writing) throws IOException {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
             writing.to(out);

@@ -10,7 +10,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 class StreamRelaysTest {
-    private record Queued(Queue<byte[]> messages) implements ByteStream {
+    private record InMemoryStream(Queue<byte[]> messages) implements ByteStream {
         @Override
         public Optional<byte[]> receive() {
             return Optional.ofNullable(messages.poll());
@@ -33,8 +33,8 @@ class StreamRelaysTest {
 
     @Test
     void aNodesHugeMessageDoesNotReachTheAskingManager() {
-        var node = new Queued(new ArrayDeque<>());
-        var asker = new Queued(new ArrayDeque<>());
+        var node = new InMemoryStream(new ArrayDeque<>());
+        var asker = new InMemoryStream(new ArrayDeque<>());
         node.send(new byte[300_000]);
         node.send(new byte[7_900_000]);
 

@@ -1,7 +1,7 @@
 package io.panal.manager.runtime;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.SigningRequest;
 import io.panal.kernel.time.Deadline;
@@ -75,7 +75,7 @@ final class UnauthenticatedCallsBench {
     }
 
     private static void ask(String address, int seconds, int eachSecond) throws Exception {
-        var token = JoinToken.create(Authority.create(Instant.now()).certificate(), new SecureRandom());
+        var token = JoinToken.create(CertificateAuthority.create(Instant.now()).certificate(), new SecureRandom());
         byte[] request = RawCalls.bytes(out -> {
             RawCalls.text(out, token.toString());
             RawCalls.text(out, SigningRequest.text(SigningRequest.newKey()));

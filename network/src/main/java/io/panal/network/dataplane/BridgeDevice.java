@@ -28,7 +28,7 @@ final class BridgeDevice {
 
     /// How a bridge is identified.
     ///
-    /// @param where its owner, as in [Deviation#where]
+    /// @param where its owner, as in `Deviation.where`
     /// @param device name of at most 15 bytes
     /// @param mark the bridge's alias; a bridge without it belongs to another program
     record Name(String where, String device, String mark) {
@@ -78,7 +78,7 @@ final class BridgeDevice {
             create(addresses);
         }
         HostDevice device = new HostDevice(name.where(), name.device(), addresses);
-        Optional<Links.Link> link = device.match(host, HostDevice.Existing.of(host), findings);
+        Optional<Links.Link> link = device.match(host, HostDevice.KernelState.of(host), findings);
         if (link.isPresent() && mtu > 0) {
             matchMtu(link.get(), mtu, findings);
         }

@@ -100,7 +100,7 @@ final class BridgeRules {
     }
 
     /// The kernel does not redirect these clients, so they would reach the socket of [PortReservations].
-    private static void addClosed(Nftables table, RoutedPorts.Closed closed) {
+    private static void addClosed(Nftables table, RoutedPorts.RejectedPort closed) {
         HostPortKey port = closed.port();
         Expression[] toAddress = port.hasAddress() ? to(InetAddress.ofLiteral(port.address())) : one();
         Expression refusal =

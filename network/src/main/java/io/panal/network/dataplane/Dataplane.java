@@ -6,7 +6,7 @@ import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.KernelNotifications;
 import io.panal.kernel.system.NetworkNamespace;
-import io.panal.network.names.EarlierNames;
+import io.panal.network.names.SavedDnsNames;
 import io.panal.network.names.Resolver;
 import io.panal.network.names.UpstreamServers;
 import io.panal.network.plan.AddressPools;
@@ -49,7 +49,7 @@ import java.util.stream.Stream;
 public final class Dataplane implements Closeable {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
-    private final Place place;
+    private final Environment place;
     private final Netlink route;
     private final Netlink netfilter;
     private final KernelSettings settings;
@@ -82,21 +82,21 @@ public final class Dataplane implements Closeable {
     /// @param permission while this file exists, the data plane opens the firewalls of other programs for itself
     /// @param mayRoute whether the host may forward strangers' packets after the data plane has switched
     ///   forwarding on
-    public record Place(
+    public record Environment(
             Path runDirectory,
             NetworkNamespace host,
             Path resolvConf,
             AddressPools pools,
             Path permission,
             boolean mayRoute) {
-        public Place(Path runDirectory, NetworkNamespace host, Path resolvConf) {
+        public Environment(Path runDirectory, NetworkNamespace host, Path resolvConf) {
             this(runDirectory, host, resolvConf, AddressPools.DEFAULT, runDirectory.resolve("open-firewall"), true);
         }
 
         /// For the namespace of this process.
-        public static Place ofHost(Path runDirectory, Path resolvConf, AddressPools pools, boolean mayRoute) {
+        public static Environment ofHost(Path runDirectory, Path resolvConf, AddressPools pools, boolean mayRoute) {
             Path permission = Path.of(FirewallPermission.FILE);
-            return new Place(runDirectory, NetworkNamespace.ofProcess(), resolvConf, pools, permission, mayRoute);
+            return new Environment(runDirectory, NetworkNamespace.ofProcess(), resolvConf, pools, permission, mayRoute);
         }
 
         UpstreamServers upstream() {
@@ -147,7 +147,7 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    private Dataplane(Place place, Netlink route, Netlink netfilter, Tuning tuning) throws IOException {
+    private Dataplane(Environment place, Netlink route, Netlink netfilter, Tuning tuning) throws IOException {
         this.place = place;
         this.route = route;
         this.netfilter = netfilter;
@@ -160,7 +160,7 @@ public final class Dataplane implements Closeable {
         devices = devices();
         Resolver resolver = Resolver.start(place.upstream());
         probes = new HostProbes(resolver.watch());
-        tasks = new LocalTasks(resolver, tuning.replyRouting(), EarlierNames.take(place.names()));
+        tasks = new LocalTasks(resolver, tuning.replyRouting(), SavedDnsNames.take(place.names()));
         attachments = new TaskAttachments(place, devices, tasks, tuning.replyRouting(), netfilter, lock);
         DriftCheck.Watches watches = new DriftCheck.Watches(
                 new NamespaceChanges(place.host().enter(KernelNotifications::ofLinksHere)),
@@ -187,11 +187,11 @@ public final class Dataplane implements Closeable {
     }
 
     /// Opens a data plane and adopts the existing tasks. It changes nothing until [#apply].
-    public static Dataplane open(Place place) throws IOException {
+    public static Dataplane open(Environment place) throws IOException {
         return open(place, new Tuning(ReplyRouting.ofThisKernel(), PeriodicCheck.PAUSE));
     }
 
-    static Dataplane open(Place place, Tuning tuning) throws IOException {
+    static Dataplane open(Environment place, Tuning tuning) throws IOException {
         Files.createDirectories(place.namespaces());
         Files.createDirectories(place.overlays());
         Files.createDirectories(place.plans());
@@ -358,8 +358,8 @@ public final class Dataplane implements Closeable {
     /// Adds conflicts with other programs, logs the new problems, and keeps all for [#problems].
     List<String> report(List<String> found) throws IOException {
         List<BridgeNetwork> bridges = devices.bridges().desired();
-        found.addAll(TakenSubnets.problems(
-                route, TakenSubnets.ours(attachments.state(), devices.gateway().subnet(), bridges)));
+        found.addAll(SubnetConflicts.problems(
+                route, SubnetConflicts.ours(attachments.state(), devices.gateway().subnet(), bridges)));
         peers.problem().ifPresent(found::add);
         found.stream()
                 .filter(problem -> !problems.contains(problem))
@@ -519,7 +519,7 @@ public final class Dataplane implements Closeable {
                 driftCheck;
                 periodicCheck;
                 peers) {
-            orders.ifPresent(last -> EarlierNames.leave(last.overlays(), place.names()));
+            orders.ifPresent(last -> SavedDnsNames.leave(last.overlays(), place.names()));
             orders = Optional.empty();
             firewall.close();
             tasks.close();

@@ -28,7 +28,7 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
     /// Configuration of both interfaces. Their aliases contain it, so that a difference is noticed.
     ///
     /// @param local this node's address, as other nodes know it
-    record Desired(int vni, InetAddress local, int port, int mtu) {
+    record Configuration(int vni, InetAddress local, int port, int mtu) {
         String mark() {
             return "panal direct %d %s %d".formatted(vni, local.getHostAddress(), port);
         }
@@ -38,7 +38,7 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
     ///
     /// @param host a netlink socket in the host's namespace, whose IPsec state they use
     /// @return the VXLAN interface, not yet a port of the bridge; empty if it is missing and may not be created now
-    Optional<Links.Link> match(Desired desired, Netlink host, String where, Deviations findings) throws IOException {
+    Optional<Links.Link> match(Configuration desired, Netlink host, String where, Deviations findings) throws IOException {
         boolean right = isRight(IPSEC, desired, desired.mtu() + INNER_BYTES) && isRight(PORT, desired, desired.mtu());
         if (findings.mendsUnless(right, where, "interface " + PORT, "not " + desired.mark(), desired.mark())) {
             inside.send(Links.remove(PORT), Links.remove(IPSEC));
@@ -52,13 +52,13 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
         return Links.find(inside, PORT);
     }
 
-    private boolean isRight(String name, Desired desired, int mtu) throws IOException {
+    private boolean isRight(String name, Configuration desired, int mtu) throws IOException {
         return Links.find(inside, name)
                 .filter(link -> link.alias().equals(desired.mark()) && link.up() && link.mtu() == mtu)
                 .isPresent();
     }
 
-    private void createIpsecInterface(Desired desired, Netlink host) throws IOException {
+    private void createIpsecInterface(Configuration desired, Netlink host) throws IOException {
         String temporary = "panal" + desired.vni();
         host.send(Links.remove(temporary), Links.ipsec(temporary, KernelEncryption.interfaceId(desired.vni())));
         try (OpenDescriptor here = namespace.open()) {

@@ -18,7 +18,7 @@ final class DriftCheck implements Closeable {
     /// Changes within this time are handled together, because each check compares everything.
     private static final Duration BATCH_WINDOW = Duration.ofSeconds(1);
 
-    private final Dataplane.Place place;
+    private final Dataplane.Environment place;
     private final Overlays overlays;
     private final TaskAttachments.Devices devices;
     private final TaskAttachments attachments;
@@ -35,7 +35,7 @@ final class DriftCheck implements Closeable {
     record Watches(NamespaceChanges links, TableWatch tables) {}
 
     DriftCheck(
-            Dataplane.Place place,
+            Dataplane.Environment place,
             Overlays overlays,
             TaskAttachments.Devices devices,
             TaskAttachments attachments,

@@ -24,7 +24,7 @@ final class EncryptedNetworks implements Closeable {
     private final boolean mayUseKernel;
     private final Runnable onDirectPeers;
     private Optional<EncryptionLink> link = Optional.empty();
-    private Optional<EncryptionLink.Local> local = Optional.empty();
+    private Optional<EncryptionLink.LocalEndpoint> local = Optional.empty();
     private Optional<KernelEncryption> kernel = Optional.empty();
 
     /// @param mayUseKernel whether to let the kernel encrypt if it can
@@ -36,7 +36,7 @@ final class EncryptedNetworks implements Closeable {
     }
 
     /// Sets the node's addresses. If they have changed, all networks must be started again.
-    void setLocal(EncryptionLink.Local from) throws IOException {
+    void setLocal(EncryptionLink.LocalEndpoint from) throws IOException {
         boolean right = local.filter(from::equals).isPresent()
                 && link.filter(EncryptionLink::isOpen).isPresent();
         if (!right) {
@@ -67,12 +67,12 @@ final class EncryptedNetworks implements Closeable {
 
     private EncryptionLink opened(OverlayNetwork overlay) throws IOException {
         if (link.isEmpty()) {
-            EncryptionLink.Local from = local.orElseThrow(
+            EncryptionLink.LocalEndpoint from = local.orElseThrow(
                     () -> new IllegalStateException("network %s is not encrypted".formatted(overlay.id())));
             if (mayUseKernel && kernel.isEmpty()) {
                 kernel = KernelEncryption.of(host);
             }
-            link = Optional.of(EncryptionLink.open(host, from, new EncryptionLink.Kernel(kernel, onDirectPeers)));
+            link = Optional.of(EncryptionLink.open(host, from, new EncryptionLink.KernelOffload(kernel, onDirectPeers)));
         }
         return link.get();
     }

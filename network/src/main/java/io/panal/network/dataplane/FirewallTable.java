@@ -24,10 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The host's table `inet panal_firewall`: drops VXLAN of strangers, and marks the packets of [Openings].
+/// The host's table `inet panal_firewall`: drops VXLAN of strangers, and marks the packets of [FirewallOpenings].
 ///
-/// A packet has the mark only while the other firewalls' chains see it. A mark from before would let anything pass,
-/// and one that remained would pass to the packets inside a tunnel.
+/// A packet has the mark only while the other firewalls' chains see it. A mark from before would let anything
+/// pass, and one that remained would pass to the packets inside a tunnel.
 final class FirewallTable {
     /// One bit of a packet's mark.
     static final int MARK = 0x02000000;
@@ -44,31 +44,31 @@ final class FirewallTable {
     private static final String BRIDGES = "panal-";
 
     private final Netlink netlink;
-    private Optional<Openings> written = Optional.empty();
+    private Optional<FirewallOpenings> written = Optional.empty();
 
     FirewallTable(Netlink netlink) {
         this.netlink = netlink;
     }
 
     /// Makes the table match in one transaction. Nodes and open ports are elements of sets, so they change no rule.
-    void match(Openings desired) throws IOException {
+    void match(FirewallOpenings desired) throws IOException {
         if (written.equals(Optional.of(desired))) {
             return;
         }
         Nftables change = new Nftables(TABLE.family(), TABLE.name());
-        Optional<Openings> before = written.filter(old -> !old.equals(Openings.NONE)
+        Optional<FirewallOpenings> before = written.filter(old -> !old.equals(FirewallOpenings.NONE)
                 && old.devices().equals(desired.devices())
                 && old.direct().equals(desired.direct())
                 && old.ofDocker().equals(desired.ofDocker())
                 && old.forNodes().equals(desired.forNodes())
                 && old.tunnels().equals(desired.tunnels()));
-        if (desired.equals(Openings.NONE)) {
+        if (desired.equals(FirewallOpenings.NONE)) {
             change.removeTable();
         } else {
             if (before.isEmpty()) {
                 addRules(change.recreateTable(), desired);
             }
-            changeElements(change, before.orElse(Openings.NONE), desired);
+            changeElements(change, before.orElse(FirewallOpenings.NONE), desired);
         }
         written = Optional.empty();
         try {
@@ -88,8 +88,8 @@ final class FirewallTable {
         if (written.isEmpty()) {
             return;
         }
-        Openings last = written.get();
-        Optional<String> difference = last.equals(Openings.NONE)
+        FirewallOpenings last = written.get();
+        Optional<String> difference = last.equals(FirewallOpenings.NONE)
                 ? TableContent.read(netlink, TABLE.family(), TABLE.name()).map(_ -> "left over")
                 : findings.tables().difference(netlink, TABLE, other -> new FirewallTable(other).match(last));
         if (difference.isPresent() && findings.mends("node", TABLE.shown(), difference.get(), TableCheck.AS_WRITTEN)) {
@@ -97,7 +97,7 @@ final class FirewallTable {
         }
     }
 
-    private static void changeElements(Nftables change, Openings before, Openings desired) {
+    private static void changeElements(Nftables change, FirewallOpenings before, FirewallOpenings desired) {
         for (boolean isIpv6 : List.of(false, true)) {
             change.remove(nodes(isIpv6), addresses(before.nodes(), desired.nodes(), isIpv6));
             change.add(nodes(isIpv6), elements(addresses(desired.nodes(), before.nodes(), isIpv6)));
@@ -130,7 +130,7 @@ final class FirewallTable {
         return isIpv6 ? "nodes6" : "nodes4";
     }
 
-    private static void addRules(Nftables table, Openings desired) {
+    private static void addRules(Nftables table, FirewallOpenings desired) {
         table.set(nodes(false), Nftables.Type.ADDRESS4).set(nodes(true), Nftables.Type.ADDRESS6);
         addInput(table, desired);
         addForwarding(table, desired);
@@ -143,7 +143,7 @@ final class FirewallTable {
 
     /// Keeps this host from forwarding VXLAN that other nodes would take for a node's. Swarms inside containers and
     /// machines talk over their bridge with their own addresses, which no rule here concerns.
-    private static void addTunnelGuards(Nftables table, Openings desired, int port) {
+    private static void addTunnelGuards(Nftables table, FirewallOpenings desired, int port) {
         table.chain("tunnel_of_container");
         for (Expression[] node : List.of(isNode(false, 12), isNode(false, 16), isNode(true, 8), isNode(true, 24))) {
             table.rule("tunnel_of_container", all(node, one(Expression.drop())));
@@ -176,7 +176,7 @@ final class FirewallTable {
                         one(Expression.goTo("masqueraded_tunnel"))));
     }
 
-    private static void addInput(Nftables table, Openings desired) {
+    private static void addInput(Nftables table, FirewallOpenings desired) {
         table.chain("from_nodes");
         for (HostPortKey port : desired.forNodes()) {
             table.rule("from_nodes", all(toPort(port.protocol(), port.port()), mark()));
@@ -208,7 +208,7 @@ final class FirewallTable {
     }
 
     /// Marks what containers send, the answers to it, and connections to published ports.
-    private static void addForwarding(Nftables table, Openings desired) {
+    private static void addForwarding(Nftables table, FirewallOpenings desired) {
         table.chain("to_containers");
         table.chain("before_forward", "filter", Nftables.Hook.FORWARD, BEFORE_OTHERS);
         table.rule("before_forward", unmark());

@@ -30,7 +30,7 @@ final class Firewalld {
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicBoolean isPending = new AtomicBoolean();
     /// Empty while firewalld does not run, or may not be changed.
-    private volatile Optional<Openings> desired = Optional.empty();
+    private volatile Optional<FirewallOpenings> desired = Optional.empty();
 
     private volatile Optional<String> failure = Optional.empty();
     /// What the running firewall is known to have. Guarded by the lock.
@@ -43,7 +43,7 @@ final class Firewalld {
     /// Sets what is wanted, and changes nothing.
     ///
     /// @return whether [#matchSoon] has something to do
-    boolean want(Optional<Openings> next) {
+    boolean want(Optional<FirewallOpenings> next) {
         boolean hasChanged = !desired.equals(next);
         desired = next;
         return next.isPresent() && (hasChanged || failure.isPresent());
@@ -70,7 +70,7 @@ final class Firewalld {
         lock.lock();
         try {
             first.run();
-            Optional<Openings> now = desired;
+            Optional<FirewallOpenings> now = desired;
             if (now.isPresent()) {
                 match(FirewalldFile.of(now.get()), findings);
             }

@@ -41,7 +41,7 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
     }
 
     /// All files, each after those that it refers to. firewalld itself accepts connections to published ports.
-    static List<FirewalldFile> of(Openings desired) {
+    static List<FirewalldFile> of(FirewallOpenings desired) {
         return List.of(nodes(desired, 4), nodes(desired, 6), policy(desired), zone(desired));
     }
 
@@ -55,7 +55,7 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
     }
 
     /// Like Docker's zone. The pattern covers a new network from its first packet on.
-    private static FirewalldFile zone(Openings desired) {
+    private static FirewalldFile zone(FirewallOpenings desired) {
         Map<String, String> items = new TreeMap<>(Map.of(PREFIX + "+", "<interface name=\"%s+\"/>".formatted(PREFIX)));
         desired.devices().stream()
                 // Users choose these names; firewalld takes `+` and `*` for patterns.
@@ -64,7 +64,7 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         return new FirewalldFile(Kind.ZONE, PREFIX, "<zone target=\"ACCEPT\">", items);
     }
 
-    private static FirewalldFile nodes(Openings desired, int version) {
+    private static FirewalldFile nodes(FirewallOpenings desired, int version) {
         Map<String, String> items = new TreeMap<>();
         desired.nodes().stream()
                 .filter(node -> (node instanceof Inet6Address) == (version == 6))
@@ -75,7 +75,7 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         return new FirewalldFile(Kind.IPSET, POLICY + version, head, items);
     }
 
-    private static FirewalldFile policy(Openings desired) {
+    private static FirewalldFile policy(FirewallOpenings desired) {
         Map<String, String> items = new TreeMap<>();
         for (int version : List.of(4, 6)) {
             String source = "source ipset=\"%s%d\"".formatted(POLICY, version);

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 /// port, and a VXLAN interface maps it to a node.
 ///
 /// @param inside a netlink socket in the overlay's namespace
-/// @param where the overlay, as in [Deviation#where]
+/// @param where the overlay, as in `Deviation.where`
 record ForwardingEntries(Netlink inside, String where) {
     private static final String BRIDGE = "br0";
 

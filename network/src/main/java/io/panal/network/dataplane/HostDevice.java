@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// An interface that must be up, with its addresses and the routes to their subnets.
 ///
-/// @param where its owner, as in [Deviation#where]
+/// @param where its owner, as in `Deviation.where`
 /// @param onLink further IPv4 subnets, which it reaches directly from its first address
 record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> onLink) {
     static final String MISSING = "missing";
@@ -26,9 +26,9 @@ record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> on
     }
 
     /// The addresses and IPv4 routes of a namespace.
-    record Existing(List<Routes.LinkAddress> addresses, List<Routes.Destination> routes) {
-        static Existing of(Netlink route) throws IOException {
-            return new Existing(Routes.addresses(route), Routes.destinations(route));
+    record KernelState(List<Routes.LinkAddress> addresses, List<Routes.Destination> routes) {
+        static KernelState of(Netlink route) throws IOException {
+            return new KernelState(Routes.addresses(route), Routes.destinations(route));
         }
 
         private boolean hasAddress(Links.Link link, Cidr address) {
@@ -44,7 +44,7 @@ record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> on
     /// Configures the interface.
     ///
     /// @return the interface; empty if it does not exist
-    Optional<Links.Link> match(Netlink route, Existing existing, Deviations findings) throws IOException {
+    Optional<Links.Link> match(Netlink route, KernelState existing, Deviations findings) throws IOException {
         Optional<Links.Link> found = Links.find(route, name);
         if (found.isEmpty()) {
             return found;
@@ -74,7 +74,7 @@ record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> on
     }
 
     /// The kernel adds the route together with the address, so only a route that was removed later is missing.
-    private void matchRoute(Netlink route, Links.Link link, Cidr address, Existing existing, Deviations findings)
+    private void matchRoute(Netlink route, Links.Link link, Cidr address, KernelState existing, Deviations findings)
             throws IOException {
         if (address.isIpv6() || address.prefix() >= 31) {
             return;

@@ -32,15 +32,15 @@ import java.util.stream.Stream;
 final class HostFirewall {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
-    private final Dataplane.Place place;
+    private final Dataplane.Environment place;
     private final Netlink route;
     private final KernelSettings settings;
     private final FirewallTable table;
-    private final Firewalls others;
+    private final ForeignFirewalls others;
     private final Firewalld firewalld;
     private final Map<Purpose, Integer> listeners = new EnumMap<>(Purpose.class);
-    private Known known;
-    /// The addresses of [Known#nodes].
+    private SavedState known;
+    /// The addresses of [SavedState#nodes].
     private Set<InetAddress> nodes;
     /// Whether a leader has told this daemon who the nodes are.
     private boolean hasOrders;
@@ -54,7 +54,7 @@ final class HostFirewall {
     private boolean hasFirewalld;
     private boolean isExamined;
     private boolean isClosed;
-    private List<Firewalls.Closed> closed = List.of();
+    private List<ForeignFirewalls.BlockingChain> closed = List.of();
     private Optional<String> failure = Optional.empty();
     private volatile List<String> problems = List.of();
 
@@ -62,34 +62,34 @@ final class HostFirewall {
     ///
     /// @param tunnels UDP port of VXLAN; empty outside a swarm
     /// @param relayed published ports whose clients connect to a socket of the daemon
-    /// @param direct see [Openings#direct]
-    record Known(
+    /// @param direct see [FirewallOpenings#direct]
+    record SavedState(
             List<String> nodes,
             Optional<Integer> tunnels,
             List<String> devices,
             List<HostPortKey> relayed,
             List<String> direct) {
-        static final Known NOTHING = new Known(List.of(), Optional.empty(), List.of(), List.of(), List.of());
+        static final SavedState NOTHING = new SavedState(List.of(), Optional.empty(), List.of(), List.of(), List.of());
     }
 
     /// Changes nothing yet.
-    HostFirewall(Dataplane.Place place, Netlink route, Netlink netfilter, KernelSettings settings) throws IOException {
+    HostFirewall(Dataplane.Environment place, Netlink route, Netlink netfilter, KernelSettings settings) throws IOException {
         this.place = place;
         this.route = route;
         this.settings = settings;
         table = new FirewallTable(netfilter);
-        others = new Firewalls(place.host(), netfilter);
+        others = new ForeignFirewalls(place.host(), netfilter);
         firewalld = new Firewalld(place.host());
         known = read(place.firewall());
         nodes = addresses(known.nodes());
     }
 
-    private static Known read(Path file) throws IOException {
+    private static SavedState read(Path file) throws IOException {
         try {
-            return Files.exists(file) ? Codec.BINARY.read(Files.readAllBytes(file), Known.class) : Known.NOTHING;
+            return Files.exists(file) ? Codec.BINARY.read(Files.readAllBytes(file), SavedState.class) : SavedState.NOTHING;
         } catch (Codec.Malformed damaged) {
             LOG.log(Level.WARNING, () -> "the nodes' addresses are unknown until the next orders reason=" + damaged);
-            return Known.NOTHING;
+            return SavedState.NOTHING;
         }
     }
 
@@ -113,15 +113,15 @@ final class HostFirewall {
         if (!addresses.equals(known.nodes())) {
             nodes = addresses(addresses);
         }
-        learn(new Known(
+        learn(new SavedState(
                 addresses, state.map(NetworkState::dataPathPort), known.devices(), known.relayed(), known.direct()));
     }
 
     void forwards(List<String> devices, List<String> direct, List<HostPortKey> relayed) throws IOException {
-        learn(new Known(known.nodes(), known.tunnels(), devices, relayed, direct));
+        learn(new SavedState(known.nodes(), known.tunnels(), devices, relayed, direct));
     }
 
-    private void learn(Known next) throws IOException {
+    private void learn(SavedState next) throws IOException {
         if (!next.equals(known)) {
             known = next;
             Path complete = place.firewall().resolveSibling("firewall.new");
@@ -137,7 +137,7 @@ final class HostFirewall {
         update();
     }
 
-    private Openings desired() {
+    private FirewallOpenings desired() {
         List<HostPortKey> forNodes = new ArrayList<>();
         known.tunnels().ifPresent(port -> {
             forNodes.add(new HostPortKey(Protocol.UDP, port, ""));
@@ -153,7 +153,7 @@ final class HostFirewall {
             port(Purpose.MANAGER).ifPresent(forAll::add);
         }
         List<String> dockers = known.devices().isEmpty() && known.tunnels().isEmpty() ? List.of() : ofDocker;
-        return new Openings(known.devices(), known.direct(), dockers, nodes, forNodes, forAll, known.tunnels());
+        return new FirewallOpenings(known.devices(), known.direct(), dockers, nodes, forNodes, forAll, known.tunnels());
     }
 
     private Optional<HostPortKey> port(Purpose purpose) {
@@ -173,7 +173,7 @@ final class HostFirewall {
     /// Repairs what other programs have changed, and repeats what has failed.
     void check() {
         attempt(() -> {
-            boolean hasFailed = failure.isPresent() || closed.stream().anyMatch(Firewalls.Closed::hasFailed);
+            boolean hasFailed = failure.isPresent() || closed.stream().anyMatch(ForeignFirewalls.BlockingChain::hasFailed);
             if (hasFailed
                     || others.hasChanged()
                     || isPermitted != Files.exists(place.permission())
@@ -184,11 +184,11 @@ final class HostFirewall {
     }
 
     @FunctionalInterface
-    private interface Step {
+    private interface FirewallUpdate {
         void run() throws IOException;
     }
 
-    private void attempt(Step step) {
+    private void attempt(FirewallUpdate step) {
         if (isClosed) {
             return;
         }
@@ -250,10 +250,10 @@ final class HostFirewall {
         closed = mayChange
                 ? others.open(rest, findings)
                 : Stream.concat(
-                                rest.stream().flatMap(chain -> Firewalls.closed(chain).stream()),
+                                rest.stream().flatMap(chain -> ForeignFirewalls.closed(chain).stream()),
                                 ofFirewalld.stream()
                                         .filter(chain -> !chain.mentions(FirewalldFile.POLICY))
-                                        .map(Firewalls.Closed::untilPermitted))
+                                        .map(ForeignFirewalls.BlockingChain::untilPermitted))
                         .toList();
         report();
     }
@@ -273,7 +273,7 @@ final class HostFirewall {
     /// @return whether a chain may have changed
     private boolean guard(List<FilterChain> chains, boolean mayChange, Deviations findings) throws IOException {
         List<Nftables.Family> open = toGuard().stream()
-                .filter(family -> Firewalls.forwardsAll(chains, family))
+                .filter(family -> ForeignFirewalls.forwardsAll(chains, family))
                 .toList();
         isOpenRouter = !open.isEmpty() && !mayChange;
         if (open.isEmpty() || !mayChange) {
@@ -313,7 +313,7 @@ final class HostFirewall {
 
     private void report() {
         List<String> found = new ArrayList<>();
-        Openings desired = desired();
+        FirewallOpenings desired = desired();
         if (!desired.devices().isEmpty()) {
             found.addAll(problems(Nftables.Hook.FORWARD, "published ports and the containers' way out"));
         }

@@ -2,7 +2,7 @@ package io.panal.network.dataplane;
 
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.network.names.UpstreamWatch;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -27,7 +27,7 @@ public record HostProbes(UpstreamWatch names) {
         }
         String cause =
                 "the kernel tracks %d of at most %d connections, and drops new ones beyond that".formatted(count, most);
-        return Optional.of(Condition.warning(Kind.NETWORKS, cause, Cure.TRACK_MORE.text(2 * most))
+        return Optional.of(Condition.warning(Kind.NETWORKS, cause, Remedy.TRACK_MORE.text(2 * most))
                 .withSubject("connections"));
     }
 

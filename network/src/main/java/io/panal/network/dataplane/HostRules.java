@@ -39,7 +39,7 @@ final class HostRules {
         // Otherwise a route would give the tasks of internal networks a way outside.
         table.rule(
                 "arriving",
-                all(incoming(true, HostTable.INGRESS), SenderRules.isFromRoutedTask(), one(Expression.drop())));
+                all(incoming(true, HostTable.INGRESS), AntiSpoofingRules.isFromRoutedTask(), one(Expression.drop())));
         // With br_netfilter this hook comes before the kernel's own check.
         table.rule("arriving", all(inSubnet(DESTINATION6, Cidr.of("::1/128")), one(Expression.drop())));
         for (PortScope scope : PortScope.values()) {

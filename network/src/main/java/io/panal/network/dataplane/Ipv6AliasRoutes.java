@@ -103,7 +103,7 @@ final class Ipv6AliasRoutes {
         if (link.isPresent()) {
             settings.match(settings(device), false, findings);
             HostDevice withAlias = new HostDevice("node", device, List.of(Ipv6Aliases.of(hostAddress)));
-            withAlias.match(host, HostDevice.Existing.of(host), findings);
+            withAlias.match(host, HostDevice.KernelState.of(host), findings);
             Set<InetAddress> aliases = new HashSet<>();
             endpoints.forEach(address -> aliases.add(Ipv6Aliases.of(address)));
             matchNeighbours(link.get(), aliases, findings);

@@ -1,7 +1,7 @@
 package io.panal.network.dataplane;
 
 import io.panal.kernel.netfilter.Protocol;
-import io.panal.network.names.EarlierNames;
+import io.panal.network.names.SavedDnsNames;
 import io.panal.network.names.NameTable;
 import io.panal.network.names.Resolver;
 import io.panal.network.names.UpstreamServers;
@@ -46,16 +46,16 @@ final class LocalTasks implements Closeable {
     private final Map<String, Task> tasks = new LinkedHashMap<>();
     private final Map<String, TaskPlan> preparing = new HashMap<>();
     private final VirtualAddresses services = new VirtualAddresses();
-    private final DeadEndpoints deadEndpoints = new DeadEndpoints();
+    private final StaleConnectionCleaner deadEndpoints = new StaleConnectionCleaner();
     private NameTable names = NameTable.EMPTY;
-    private Map<Endpoint, Holder> lastEndpoints = Map.of();
+    private Map<Endpoint, EndpointOwner> lastEndpoints = Map.of();
     /// Whether connections from before this daemon's start have been checked.
     private boolean checkedEarlier;
 
     /// Answer queries until the first state comes.
-    private EarlierNames earlier;
+    private SavedDnsNames earlier;
 
-    LocalTasks(Resolver resolver, ReplyRouting replyRouting, EarlierNames earlier) {
+    LocalTasks(Resolver resolver, ReplyRouting replyRouting, SavedDnsNames earlier) {
         this.earlier = earlier;
         resolver.setNames(names.with(earlier));
         this.resolver = resolver;
@@ -63,8 +63,8 @@ final class LocalTasks implements Closeable {
     }
 
     private record Task(TaskPlan plan, TaskNamespace namespace, ServiceTable services) {
-        DeadEndpoints.ConnectionTable connections() {
-            return new DeadEndpoints.ConnectionTable(namespace.netfilter(), namespace.namespace(), false);
+        StaleConnectionCleaner.ConntrackTable connections() {
+            return new StaleConnectionCleaner.ConntrackTable(namespace.netfilter(), namespace.namespace(), false);
         }
     }
 
@@ -224,13 +224,13 @@ final class LocalTasks implements Closeable {
 
     void matchNames(Optional<NetworkState> state, List<HostNetwork> hostNetworks) {
         names = names.next(state.map(NetworkState::overlays).orElse(List.of()), hostNetworks, plans());
-        earlier = state.isPresent() ? EarlierNames.NONE : earlier;
+        earlier = state.isPresent() ? SavedDnsNames.NONE : earlier;
         resolver.setNames(names.with(earlier));
     }
 
     void matchServices(NetworkState state, List<String> found) {
         Map<String, ServiceBackends> byNetwork = services.of(state);
-        BackendChains.Differences differences = new BackendChains.Differences();
+        BackendChains.DifferenceCache differences = new BackendChains.DifferenceCache();
         for (Task task : tasks.values()) {
             try {
                 matchServices(byNetwork, differences, task);
@@ -245,11 +245,11 @@ final class LocalTasks implements Closeable {
     void matchServices(NetworkState state, String taskId) throws IOException {
         Task task = tasks.get(taskId);
         if (task != null) {
-            matchServices(services.of(state), new BackendChains.Differences(), task);
+            matchServices(services.of(state), new BackendChains.DifferenceCache(), task);
         }
     }
 
-    private void matchServices(Map<String, ServiceBackends> byNetwork, BackendChains.Differences differences, Task task)
+    private void matchServices(Map<String, ServiceBackends> byNetwork, BackendChains.DifferenceCache differences, Task task)
             throws IOException {
         List<ServiceBackends> backends = task.plan().endpoints().stream()
                 .flatMap(endpoint -> Optional.ofNullable(byNetwork.get(endpoint.networkId())).stream())
@@ -269,7 +269,7 @@ final class LocalTasks implements Closeable {
     /// @param servers the tasks behind all ports
     /// @param host conntrack entries of the host's namespace
     void published(
-            Set<HostPortKey> opened, Supplier<Set<InetSocketAddress>> servers, DeadEndpoints.ConnectionTable host) {
+            Set<HostPortKey> opened, Supplier<Set<InetSocketAddress>> servers, StaleConnectionCleaner.ConntrackTable host) {
         // Only UDP clients may have an entry: TCP connections were rejected.
         Set<Integer> ports = opened.stream()
                 .filter(key -> key.protocol() == Protocol.UDP)
@@ -353,16 +353,16 @@ final class LocalTasks implements Closeable {
     /// tables of the tasks on it.
     ///
     /// @param host conntrack entries of the host's namespace
-    void endDeadConnections(Optional<NetworkState> state, DeadEndpoints.ConnectionTable host) {
-        Map<Endpoint, Holder> endpoints = endpoints(state);
-        Map<Endpoint, Holder> dead = new HashMap<>(lastEndpoints);
+    void endDeadConnections(Optional<NetworkState> state, StaleConnectionCleaner.ConntrackTable host) {
+        Map<Endpoint, EndpointOwner> endpoints = endpoints(state);
+        Map<Endpoint, EndpointOwner> dead = new HashMap<>(lastEndpoints);
         dead.entrySet().removeIf(previous -> {
-            Holder present = endpoints.get(previous.getKey());
+            EndpointOwner present = endpoints.get(previous.getKey());
             return present != null && !present.isSuccessorOf(previous.getValue());
         });
         lastEndpoints = endpoints;
         Optional<String> ingressId = state.flatMap(NetworkState::ingress).map(OverlayNetwork::id);
-        Map<DeadEndpoints.ConnectionTable, Set<InetAddress>> removed = new HashMap<>();
+        Map<StaleConnectionCleaner.ConntrackTable, Set<InetAddress>> removed = new HashMap<>();
         dead.forEach((endpoint, holder) -> {
             boolean isPublished = ingressId.equals(Optional.of(endpoint.networkId()));
             if (holder.isOnHostBridge()) {
@@ -372,7 +372,7 @@ final class LocalTasks implements Closeable {
                     .forEach(table ->
                             removed.computeIfAbsent(table, _ -> new HashSet<>()).add(endpoint.address()));
         });
-        Map<DeadEndpoints.ConnectionTable, Predicate<InetAddress>> addresses = new HashMap<>();
+        Map<StaleConnectionCleaner.ConntrackTable, Predicate<InetAddress>> addresses = new HashMap<>();
         removed.forEach((table, each) -> addresses.put(table, each::contains));
         if (state.isPresent() && !checkedEarlier) {
             checkedEarlier = true;
@@ -386,8 +386,8 @@ final class LocalTasks implements Closeable {
     }
 
     /// The conntrack tables with connections to endpoints of a network.
-    private List<DeadEndpoints.ConnectionTable> tables(
-            String networkId, boolean isPublished, DeadEndpoints.ConnectionTable host) {
+    private List<StaleConnectionCleaner.ConntrackTable> tables(
+            String networkId, boolean isPublished, StaleConnectionCleaner.ConntrackTable host) {
         return isPublished
                 ? List.of(host)
                 : tasks.values().stream()
@@ -413,13 +413,13 @@ final class LocalTasks implements Closeable {
     }
 
     /// Returns all endpoints. Of the tasks that share one, a remote task holds it, or else the oldest local one.
-    private Map<Endpoint, Holder> endpoints(Optional<NetworkState> state) {
-        Map<Endpoint, Holder> endpoints = new HashMap<>();
+    private Map<Endpoint, EndpointOwner> endpoints(Optional<NetworkState> state) {
+        Map<Endpoint, EndpointOwner> endpoints = new HashMap<>();
         for (OverlayNetwork overlay : state.map(NetworkState::overlays).orElse(List.of())) {
             overlay.peers()
                     .forEach(peer -> endpoints.put(
                             new Endpoint(overlay.id(), InetAddress.ofLiteral(peer.ip())),
-                            new Holder(peer.task(), false)));
+                            new EndpointOwner(peer.task(), false)));
         }
         for (TaskPlan plan : plans()) {
             for (TaskEndpoint endpoint : plan.endpoints()) {
@@ -427,18 +427,18 @@ final class LocalTasks implements Closeable {
                         .forEach(address -> endpoints.putIfAbsent(
                                 new Endpoint(endpoint.networkId(), address.address()),
                                 endpoint.local().isPresent()
-                                        ? Holder.ON_HOST_BRIDGE
-                                        : new Holder(plan.task().taskId(), false)));
+                                        ? EndpointOwner.ON_HOST_BRIDGE
+                                        : new EndpointOwner(plan.task().taskId(), false)));
             }
             plan.gatewayAddress()
                     .ifPresent(address ->
-                            endpoints.put(new Endpoint(HostTable.GATEWAY, address.address()), Holder.ON_HOST_BRIDGE));
+                            endpoints.put(new Endpoint(HostTable.GATEWAY, address.address()), EndpointOwner.ON_HOST_BRIDGE));
         }
         state.flatMap(NetworkState::ingress).filter(Ipv6Aliases::areIn).ifPresent(ingress -> {
             for (Endpoint endpoint : List.copyOf(endpoints.keySet())) {
                 if (endpoint.networkId().equals(ingress.id()) && endpoint.address() instanceof Inet4Address) {
                     endpoints.put(
-                            new Endpoint(ingress.id(), Ipv6Aliases.of(endpoint.address())), new Holder("", false));
+                            new Endpoint(ingress.id(), Ipv6Aliases.of(endpoint.address())), new EndpointOwner("", false));
                 }
             }
         });
@@ -450,10 +450,10 @@ final class LocalTasks implements Closeable {
     /// Describes who has an endpoint.
     ///
     /// @param task the task's id; empty if it is unknown
-    private record Holder(String task, boolean isOnHostBridge) {
-        static final Holder ON_HOST_BRIDGE = new Holder("", true);
+    private record EndpointOwner(String task, boolean isOnHostBridge) {
+        static final EndpointOwner ON_HOST_BRIDGE = new EndpointOwner("", true);
 
-        boolean isSuccessorOf(Holder previous) {
+        boolean isSuccessorOf(EndpointOwner previous) {
             return !task.isEmpty() && !previous.task.isEmpty() && !task.equals(previous.task);
         }
     }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /// Adds and removes permanent neighbour and FDB entries for endpoints.
 ///
 /// @param netlink a socket in the namespace that has the entries
-/// @param where its owner, as in [Deviation#where]
+/// @param where its owner, as in `Deviation.where`
 record NeighbourEntries(Netlink netlink, String where) {
     private static final int MESSAGES_AT_ONCE = 300;
 

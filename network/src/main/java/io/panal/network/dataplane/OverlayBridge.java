@@ -46,7 +46,7 @@ final class OverlayBridge implements Closeable {
     private Set<InetAddress> directPeers = Set.of();
     private Optional<SetTable> senders = Optional.empty();
     private int mtu;
-    private Optional<Shape> shape = Optional.empty();
+    private Optional<DeviceConfiguration> shape = Optional.empty();
     private Map<InetAddress, InetAddress> matchedPeers = Map.of();
 
     private OverlayBridge(NetworkNamespace namespace, Sockets sockets) {
@@ -85,7 +85,7 @@ final class OverlayBridge implements Closeable {
     }
 
     /// What the configuration of bridge and tunnel depends on.
-    private record Shape(int vni, int mtu, Underlay underlay) {}
+    private record DeviceConfiguration(int vni, int mtu, Underlay underlay) {}
 
     /// Opens the overlay whose namespace is bound to `path`, and creates the namespace if it is missing.
     static OverlayBridge at(Path path) throws IOException {
@@ -123,11 +123,11 @@ final class OverlayBridge implements Closeable {
         return changes.hasChanged() || (senders.isPresent() && senders.get().hasChanged());
     }
 
-    /// The table of [SenderRules].
+    /// The table of [AntiSpoofingRules].
     SetTable senders(boolean isIngress) throws IOException {
         if (senders.isEmpty()) {
             senders = Optional.of(new SetTable(
-                    netfilter, SenderRules.TABLE, isIngress ? SenderRules::addIngress : SenderRules::addOverlay));
+                    netfilter, AntiSpoofingRules.TABLE, isIngress ? AntiSpoofingRules::addIngress : AntiSpoofingRules::addOverlay));
         }
         return senders.get();
     }
@@ -138,7 +138,7 @@ final class OverlayBridge implements Closeable {
     void match(OverlayNetwork desired, Underlay underlay, Set<InetAddress> local, Deviations findings)
             throws IOException {
         String where = "network " + desired.name();
-        Optional<Shape> next = Optional.of(new Shape(desired.vni(), desired.mtu(), underlay));
+        Optional<DeviceConfiguration> next = Optional.of(new DeviceConfiguration(desired.vni(), desired.mtu(), underlay));
         // The kernels agree on directPeers without orders, so encrypted overlays are always
         // compared.
         boolean isUnchanged =
@@ -197,8 +197,8 @@ final class OverlayBridge implements Closeable {
             return OptionalInt.empty();
         }
         String where = "network " + desired.name();
-        DirectTunnel.Desired direct =
-                new DirectTunnel.Desired(desired.vni(), underlay.encrypted().advertised(), underlay.port(), mtu);
+        DirectTunnel.Configuration direct =
+                new DirectTunnel.Configuration(desired.vni(), underlay.encrypted().advertised(), underlay.port(), mtu);
         Optional<Links.Link> port = new DirectTunnel(namespace, inside).match(direct, underlay.host(), where, findings);
         if (port.isEmpty()) {
             return OptionalInt.empty();

@@ -49,7 +49,7 @@ final class Overlays implements Closeable {
     private static final int ETHERNET_MTU = 1500;
     private static final int ANY_PORT = 9;
 
-    private final Dataplane.Place place;
+    private final Dataplane.Environment place;
     private final Netlink route;
     private final KernelSettings settings;
     private final EncryptedNetworks encrypted;
@@ -57,7 +57,7 @@ final class Overlays implements Closeable {
     /// Why overlays of the last match cannot be used, by network id.
     private final Map<String, String> unusable = new HashMap<>();
 
-    Overlays(Dataplane.Place place, Netlink route, KernelSettings settings, EncryptedNetworks encrypted) {
+    Overlays(Dataplane.Environment place, Netlink route, KernelSettings settings, EncryptedNetworks encrypted) {
         this.place = place;
         this.route = route;
         this.settings = settings;
@@ -100,7 +100,7 @@ final class Overlays implements Closeable {
             return;
         }
         InetAddress advertised = InetAddress.ofLiteral(desired.nodeAddress());
-        encrypted.setLocal(new EncryptionLink.Local(advertised, underlay.address(), desired.encryptionPort()));
+        encrypted.setLocal(new EncryptionLink.LocalEndpoint(advertised, underlay.address(), desired.encryptionPort()));
     }
 
     private static String sentence(OverlayNetwork overlay, IOException failure) {
@@ -242,7 +242,7 @@ final class Overlays implements Closeable {
             settings.write(SETTINGS);
         }
         new HostDevice("node", HostTable.INGRESS, List.of(hostAddress), others)
-                .match(route, HostDevice.Existing.of(route), findings);
+                .match(route, HostDevice.KernelState.of(route), findings);
         settings.match(SETTINGS, false, findings);
         if (findings.isMending()) {
             try {

@@ -4,7 +4,7 @@ import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.member.Candidacy;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.kernel.system.SocketFailure;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -66,7 +66,7 @@ public final class PeerProbes {
         for (Surroundings.Peer peer : around.peers()) {
             int count = lost.getOrDefault(peer, 0);
             if (count > 1) {
-                String cure = count < BURST ? Cure.CHECK_NETWORK.text() : cure(around, peer, reached.contains(peer));
+                String cure = count < BURST ? Remedy.CHECK_NETWORK.text() : cure(around, peer, reached.contains(peer));
                 found.add(Condition.warning(Kind.PEERS, LOST + peer.hostname(), cure)
                         .withSubject(peer.id().value()));
             }
@@ -89,7 +89,7 @@ public final class PeerProbes {
             return List.of(Condition.warning(
                             Kind.PEERS,
                             LOST + peer.hostname(),
-                            Cure.SET_MTU.text(around.self().address(), peer.address()))
+                            Remedy.SET_MTU.text(around.self().address(), peer.address()))
                     .withSubject(peer.id().value()));
         }
         turn++;
@@ -121,8 +121,8 @@ public final class PeerProbes {
 
     private static String cure(Surroundings around, Surroundings.Peer peer, boolean isHostThere) {
         return isHostThere
-                ? Cure.OPEN_DATA_PATH.text(around.self().address(), peer.address(), around.dataPathPort())
-                : Cure.REPAIR_ROUTE.text(around.self().address(), peer.address());
+                ? Remedy.OPEN_DATA_PATH.text(around.self().address(), peer.address(), around.dataPathPort())
+                : Remedy.REPAIR_ROUTE.text(around.self().address(), peer.address());
     }
 
     /// If every link is bad, the fault is this node's.
@@ -132,7 +132,7 @@ public final class PeerProbes {
                     Kind.PEERS,
                     "it is behind NAT, and cut off from the overlay networks: its packets come from %s, but it has joined with the address %s"
                             .formatted(around.source(), around.self().address()),
-                    Cure.FORWARD_PORTS.text(around.dataPathPort(), around.self().port(), around.source())));
+                    Remedy.FORWARD_PORTS.text(around.dataPathPort(), around.self().port(), around.source())));
         }
         String peers = around.peers().stream()
                 .map(Surroundings.Peer::hostname)
@@ -149,29 +149,29 @@ public final class PeerProbes {
     private static boolean passes(Surroundings.Peer self, Surroundings.Peer peer) {
         return (self.tunnelled().isEmpty() || peer.tunnelled().isEmpty())
                 ? isHostThere(peer)
-                : knock(Optional.of(self.tunnelled()), peer.tunnelled(), PORT) != Candidacy.Response.SILENT;
+                : knock(Optional.of(self.tunnelled()), peer.tunnelled(), PORT) != Candidacy.ProbeResult.SILENT;
     }
 
     private static boolean isHostThere(Surroundings.Peer peer) {
-        return knock(peer.address(), peer.port()) != Candidacy.Response.SILENT;
+        return knock(peer.address(), peer.port()) != Candidacy.ProbeResult.SILENT;
     }
 
     /// Opens a TCP connection to an IP address, and closes it.
-    public static Candidacy.Response knock(String address, int port) {
+    public static Candidacy.ProbeResult knock(String address, int port) {
         return knock(Optional.empty(), address, port);
     }
 
-    private static Candidacy.Response knock(Optional<String> from, String address, int port) {
+    private static Candidacy.ProbeResult knock(Optional<String> from, String address, int port) {
         try (var socket = new Socket(Proxy.NO_PROXY)) {
             if (from.isPresent()) {
                 socket.bind(new InetSocketAddress(InetAddress.ofLiteral(from.get()), 0));
             }
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(address), port), TIMEOUT_MILLIS);
-            return Candidacy.Response.LISTENS;
+            return Candidacy.ProbeResult.LISTENS;
         } catch (IOException | IllegalArgumentException failed) {
             return SocketFailure.of(failed) == SocketFailure.REFUSED
-                    ? Candidacy.Response.REFUSES
-                    : Candidacy.Response.SILENT;
+                    ? Candidacy.ProbeResult.REFUSES
+                    : Candidacy.ProbeResult.SILENT;
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.panal.network.dataplane;
 
 import io.panal.kernel.system.LastingThreads;
-import io.panal.kernel.time.Waits;
+import io.panal.kernel.time.StallMonitor;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -22,7 +22,7 @@ final class PeriodicCheck implements Closeable {
             while (!closed) {
                 LockSupport.parkNanos(pause.toNanos());
                 if (!closed) {
-                    try (var _ = Waits.begin("repair", "a check of the kernel's networks", Duration.ofSeconds(20))) {
+                    try (var _ = StallMonitor.begin("repair", "a check of the kernel's networks", Duration.ofSeconds(20))) {
                         check.run();
                     }
                 }

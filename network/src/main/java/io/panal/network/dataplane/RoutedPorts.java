@@ -16,17 +16,17 @@ import java.util.Optional;
 ///
 /// @param open ports of containers, with their addresses
 /// @param closed ports of this host that serve only the other family
-record RoutedPorts(List<HostPortKey> open, List<Closed> closed) {
+record RoutedPorts(List<HostPortKey> open, List<RejectedPort> closed) {
     RoutedPorts {
         open = List.copyOf(open);
         closed = List.copyOf(closed);
     }
 
-    record Closed(HostPortKey port, boolean ipv6) {}
+    record RejectedPort(HostPortKey port, boolean ipv6) {}
 
     static RoutedPorts of(List<TaskPlan> tasks, Bridges bridges) {
         List<HostPortKey> open = new ArrayList<>();
-        List<Closed> closed = new ArrayList<>();
+        List<RejectedPort> closed = new ArrayList<>();
         for (TaskPlan plan : tasks) {
             for (boolean ipv6 : List.of(false, true)) {
                 Optional<InetAddress> routed = routedAddress(plan, ipv6, bridges);
@@ -37,7 +37,7 @@ record RoutedPorts(List<HostPortKey> open, List<Closed> closed) {
                         .filter(port -> port.isFor(ipv6))
                         .forEach(port -> {
                             open.addAll(atContainer(port, routed.get()));
-                            HostPortKey.of(port).ifPresent(key -> closed.add(new Closed(key, ipv6)));
+                            HostPortKey.of(port).ifPresent(key -> closed.add(new RejectedPort(key, ipv6)));
                         });
             }
         }

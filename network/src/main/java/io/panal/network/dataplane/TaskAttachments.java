@@ -1,7 +1,7 @@
 package io.panal.network.dataplane;
 
 import io.panal.kernel.netlink.Netlink;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.HostNetwork;
@@ -35,7 +35,7 @@ final class TaskAttachments {
     /// The kernel's default for [KernelSettings#HALF_CLOSED_TIMEOUT], in seconds.
     private static final String DEFAULT_HALF_CLOSED_TIMEOUT = "60";
 
-    private final Dataplane.Place place;
+    private final Dataplane.Environment place;
     private final Devices devices;
     private final LocalTasks tasks;
     private final ReplyRouting replyRouting;
@@ -85,7 +85,7 @@ final class TaskAttachments {
     /// @param netfilter a socket for the host's conntrack entries
     /// @param lock the lock of the data plane
     TaskAttachments(
-            Dataplane.Place place,
+            Dataplane.Environment place,
             Devices devices,
             LocalTasks tasks,
             ReplyRouting replyRouting,
@@ -140,8 +140,8 @@ final class TaskAttachments {
         tasks.endDeadConnections(state, hostConnections());
     }
     /// The conntrack entries of the host's namespace.
-    private DeadEndpoints.ConnectionTable hostConnections() {
-        return new DeadEndpoints.ConnectionTable(netfilter, place.host(), true);
+    private StaleConnectionCleaner.ConntrackTable hostConnections() {
+        return new StaleConnectionCleaner.ConntrackTable(netfilter, place.host(), true);
     }
 
     /// Whether this daemon may replace the host's table: after a restart the earlier daemon's table is more
@@ -198,7 +198,7 @@ final class TaskAttachments {
 
     /// Changes the network of a running task; empty if the task has none, or if it cannot be changed.
     private Optional<Sandbox> change(TaskNetwork desired) throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             Optional<TaskPlan> now = tasks.find(desired.taskId());
             if (now.isPresent() && now.get().task().equals(desired)) {
                 return Optional.of(sandbox(now.get()));
@@ -261,7 +261,7 @@ final class TaskAttachments {
 
     /// The network of a task, if it is ready.
     Optional<Sandbox> attached(String taskId) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             return tasks.find(taskId).map(this::sandbox);
         }
     }
@@ -271,7 +271,7 @@ final class TaskAttachments {
             TaskPlan plan, Map<String, VethPairs.Connector> connectors, Set<String> sharedNetworks) {}
 
     private Preparation prepare(TaskNetwork desired) throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             detach(desired.taskId());
             Set<String> shared = tasks.networksWithSharedAddress(desired);
             Map<String, VethPairs.Connector> connectors = devices.vethPairs().connectors(desired, shared);
@@ -349,7 +349,7 @@ final class TaskAttachments {
 
     private void finish(Preparation preparation, TaskNamespace namespace) throws IOException {
         TaskPlan plan = preparation.plan();
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             tasks.add(plan, namespace, false);
             // The predecessor may have ended meanwhile.
             handOverAddresses(plan, preparation.sharedNetworks());
@@ -420,7 +420,7 @@ final class TaskAttachments {
 
     /// Removes a task's network. Safe to repeat.
     void detach(String taskId) throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             Optional<TaskPlan> plan = tasks.find(taskId);
             if (plan.isPresent()) {
                 forget(plan.get());
@@ -431,7 +431,7 @@ final class TaskAttachments {
 
     /// Reverts what an attach has done.
     private void undo(TaskPlan plan) throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             Path namespace = place.namespaces().resolve(plan.task().taskId());
             devices.vethPairs().disconnect(plan, new NetworkNamespace(namespace));
             forget(plan);

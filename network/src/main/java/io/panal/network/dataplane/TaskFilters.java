@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Keeps this node's tasks apart: fills the tables of [SenderRules], and each task's [IngressPorts].
+/// Keeps this node's tasks apart: fills the tables of [AntiSpoofingRules], and each task's [IngressPorts].
 final class TaskFilters {
     private final Overlays overlays;
     private final SetTable gateway;
-    private final Map<String, Filtered> known = new HashMap<>();
+    private final Map<String, TaskFilterState> known = new HashMap<>();
 
     /// What is known of an attached task.
-    private static final class Filtered {
+    private static final class TaskFilterState {
         String service = "";
         boolean isAdmin;
         Optional<IngressPorts> ports = Optional.empty();
@@ -39,12 +39,12 @@ final class TaskFilters {
     /// @param netfilter a socket in the host's namespace
     TaskFilters(Overlays overlays, Netlink netfilter) throws IOException {
         this.overlays = overlays;
-        gateway = new SetTable(netfilter, SenderRules.TABLE, SenderRules::addGateway);
+        gateway = new SetTable(netfilter, AntiSpoofingRules.TABLE, AntiSpoofingRules::addGateway);
     }
 
     /// See [Dataplane#describe].
     void describe(TaskPlan plan, String service, boolean isAdmin) {
-        Filtered task = of(plan);
+        TaskFilterState task = of(plan);
         task.service = service;
         task.isAdmin = isAdmin;
         task.members.clear();
@@ -59,8 +59,8 @@ final class TaskFilters {
         known.remove(taskId);
     }
 
-    private Filtered of(TaskPlan plan) {
-        Filtered task = known.computeIfAbsent(plan.task().taskId(), _ -> new Filtered());
+    private TaskFilterState of(TaskPlan plan) {
+        TaskFilterState task = known.computeIfAbsent(plan.task().taskId(), _ -> new TaskFilterState());
         if (!task.plan.equals(Optional.of(plan))) {
             task.plan = Optional.of(plan);
             task.members.clear();
@@ -97,9 +97,9 @@ final class TaskFilters {
     private void matchGateway(List<TaskPlan> plans, Deviations findings) throws IOException {
         Set<Member> members = new HashSet<>();
         for (TaskPlan plan : plans) {
-            Filtered task = of(plan);
+            TaskFilterState task = of(plan);
             members.addAll(task.members.computeIfAbsent(
-                    Sandbox.GATEWAY_NETWORK, _ -> SenderRules.onGateway(plan, task.isAdmin)));
+                    Sandbox.GATEWAY_NETWORK, _ -> AntiSpoofingRules.onGateway(plan, task.isAdmin)));
         }
         gateway.match(members, "node", findings);
     }
@@ -107,13 +107,13 @@ final class TaskFilters {
     private void matchSenders(OverlayNetwork overlay, List<TaskPlan> plans, Deviations findings) throws IOException {
         Set<Member> members = new HashSet<>();
         for (TaskPlan plan : plans) {
-            Filtered task = of(plan);
+            TaskFilterState task = of(plan);
             TaskEndpoint endpoint = plan.endpointOn(overlay.id()).orElseThrow();
             members.addAll(task.members.computeIfAbsent(
                     overlay.id(),
                     _ -> overlay.ingress()
-                            ? SenderRules.onIngress(plan, endpoint)
-                            : SenderRules.onOverlay(plan, endpoint, task.isAdmin)));
+                            ? AntiSpoofingRules.onIngress(plan, endpoint)
+                            : AntiSpoofingRules.onOverlay(plan, endpoint, task.isAdmin)));
         }
         Optional<OverlayBridge> bridge = overlays.find(overlay.id());
         if (bridge.isPresent()) {
@@ -122,7 +122,7 @@ final class TaskFilters {
     }
 
     private IngressPorts ports(TaskPlan plan, TaskNamespace namespace, OverlayNetwork ingress) throws IOException {
-        Filtered task = of(plan);
+        TaskFilterState task = of(plan);
         if (task.ports.isEmpty()) {
             TaskEndpoint endpoint = plan.endpointOn(ingress.id()).orElseThrow();
             task.ports = Optional.of(new IngressPorts(namespace.netfilter(), plan, endpoint));

@@ -18,7 +18,7 @@ record VethPair(
     /// The pair of a task's endpoint.
     ///
     /// @param endpoint an endpoint on an overlay or on a bridge of this host
-    static VethPair of(TaskPlan plan, TaskEndpoint endpoint, Dataplane.Place place) {
+    static VethPair of(TaskPlan plan, TaskEndpoint endpoint, Dataplane.Environment place) {
         return new VethPair(
                 plan.owner(),
                 plan.port(endpoint),
@@ -28,12 +28,12 @@ record VethPair(
     }
 
     /// The pair that connects a task to the gateway bridge.
-    static VethPair ofGateway(TaskPlan plan, Cidr address, Dataplane.Place place) {
+    static VethPair ofGateway(TaskPlan plan, Cidr address, Dataplane.Environment place) {
         Links.NamespaceLink taskEnd = Links.NamespaceLink.of(plan.gatewayDevice(), address.address());
         return new VethPair(plan.owner(), plan.gatewayPort(), taskEnd, address.address(), namespace(plan, place));
     }
 
-    private static NetworkNamespace namespace(TaskPlan plan, Dataplane.Place place) {
+    private static NetworkNamespace namespace(TaskPlan plan, Dataplane.Environment place) {
         return new NetworkNamespace(place.namespaces().resolve(plan.task().taskId()));
     }
 

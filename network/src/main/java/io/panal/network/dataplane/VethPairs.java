@@ -72,7 +72,7 @@ final class VethPairs {
     }
 
     /// Directs an overlay's address to one of these tasks that has it, unless one of them receives it already.
-    void handOver(TaskEndpoint shared, List<TaskPlan> plans, Dataplane.Place place) throws IOException {
+    void handOver(TaskEndpoint shared, List<TaskPlan> plans, Dataplane.Environment place) throws IOException {
         List<VethPair> sharers = plans.stream()
                 .flatMap(plan -> plan
                         .endpointOn(shared.networkId())
@@ -142,7 +142,7 @@ final class VethPairs {
     /// Makes the veth pairs at the host's bridges match; [OverlayBridge#matchVethPairs] handles those of overlays.
     ///
     /// @param found receives a sentence for each that cannot be created
-    void match(List<TaskPlan> ready, Dataplane.Place place, List<String> found, Deviations findings)
+    void match(List<TaskPlan> ready, Dataplane.Environment place, List<String> found, Deviations findings)
             throws IOException {
         Map<String, Links.Link> links = new HashMap<>();
         Links.list(host).forEach(link -> links.put(link.name(), link));
@@ -161,7 +161,7 @@ final class VethPairs {
     }
 
     /// Creates macvlan and ipvlan interfaces again, which the kernel removes together with their parent.
-    private void matchParents(TaskPlan plan, Dataplane.Place place, List<String> found, Deviations findings) {
+    private void matchParents(TaskPlan plan, Dataplane.Environment place, List<String> found, Deviations findings) {
         List<TaskEndpoint> onParents =
                 plan.endpoints().stream().filter(TaskEndpoint::isOnParent).toList();
         if (onParents.isEmpty()) {
@@ -188,7 +188,7 @@ final class VethPairs {
 
     private record BridgePair(VethPair pair, BridgeDevice bridge) {}
     /// A task's veth pairs at the host's bridges.
-    private List<BridgePair> bridgePairs(TaskPlan plan, Dataplane.Place place) {
+    private List<BridgePair> bridgePairs(TaskPlan plan, Dataplane.Environment place) {
         List<BridgePair> pairs = new ArrayList<>();
         for (TaskEndpoint endpoint : plan.endpoints()) {
             bridges.device(endpoint.networkId())

@@ -15,11 +15,11 @@ import org.pcollections.PMap;
 /// The virtual addresses (VIPs) of each overlay's services, with the tasks behind them. After a change, only the
 /// changed services are read again, of possibly thousands.
 final class VirtualAddresses {
-    private static final Known NOTHING = new Known(List.of(), ServiceBackends.NONE);
-    private final Map<String, Known> last = new HashMap<>();
+    private static final CacheEntry NOTHING = new CacheEntry(List.of(), ServiceBackends.NONE);
+    private final Map<String, CacheEntry> last = new HashMap<>();
     private long versions;
 
-    private record Known(List<OverlayNetwork.Service> services, ServiceBackends backends) {}
+    private record CacheEntry(List<OverlayNetwork.Service> services, ServiceBackends backends) {}
 
     /// The backends of each overlay, by network id. The ingress network has none, because tasks do not use its
     /// VIPs.
@@ -27,9 +27,9 @@ final class VirtualAddresses {
         Map<String, ServiceBackends> found = new HashMap<>();
         for (OverlayNetwork overlay : state.overlays()) {
             if (!overlay.ingress()) {
-                Known known = last.getOrDefault(overlay.id(), NOTHING);
+                CacheEntry known = last.getOrDefault(overlay.id(), NOTHING);
                 ServiceBackends backends = next(known, overlay.services());
-                last.put(overlay.id(), new Known(overlay.services(), backends));
+                last.put(overlay.id(), new CacheEntry(overlay.services(), backends));
                 found.put(overlay.id(), backends);
             }
         }
@@ -37,7 +37,7 @@ final class VirtualAddresses {
         return found;
     }
 
-    private ServiceBackends next(Known known, List<OverlayNetwork.Service> services) {
+    private ServiceBackends next(CacheEntry known, List<OverlayNetwork.Service> services) {
         ListChange<OverlayNetwork.Service> change = ListChange.between(known.services(), services);
         if (change.removed().isEmpty() && change.added().isEmpty()) {
             return known.backends();

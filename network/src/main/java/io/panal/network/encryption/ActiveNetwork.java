@@ -20,7 +20,7 @@ final class ActiveNetwork {
     private static final int MAC_BYTES = 6;
     private static final int LARGEST_FRAME = UdpSocket.LARGEST - Frames.HEADER_BYTES - Frames.TAG_BYTES;
 
-    private final Shared shared;
+    private final SharedResources shared;
     private final TunnelDevice device;
     private final Peer.Context context;
     private final Map<InetAddress, Peer> peers = new HashMap<>();
@@ -34,9 +34,9 @@ final class ActiveNetwork {
     ///
     /// @param local this node's addresses, and the port of all nodes
     /// @param kernel this node's kernel, if it can encrypt
-    record Shared(
+    record SharedResources(
             UdpSocket datagrams,
-            EncryptionLink.Local local,
+            EncryptionLink.LocalEndpoint local,
             Peer.RandomNumbers random,
             Buffers buffers,
             Optional<KernelEncryption> kernel) {}
@@ -52,7 +52,7 @@ final class ActiveNetwork {
         }
     }
 
-    ActiveNetwork(EncryptedNetwork desired, TunnelDevice device, Shared shared) throws IOException {
+    ActiveNetwork(EncryptedNetwork desired, TunnelDevice device, SharedResources shared) throws IOException {
         this.desired = desired;
         this.device = device;
         this.shared = shared;
@@ -60,7 +60,7 @@ final class ActiveNetwork {
                 new Peer.Context(desired.id(), desired.vni(), shared.random().next());
         this.kernelTunnels = shared.kernel().isPresent()
                 ? Optional.of(KernelTunnels.open(
-                        new KernelTunnels.Ends(
+                        new KernelTunnels.LocalSide(
                                 shared.kernel().get(),
                                 (Inet4Address) shared.local().source(),
                                 device.inside()),
@@ -83,14 +83,14 @@ final class ActiveNetwork {
     /// What the kernels handle without this process.
     ///
     /// @param hosts the peers for which the kernels on both sides encrypt
-    record Direct(Set<InetAddress> hosts, KernelEncryption.Installed installed) {
-        static final Direct NOT = new Direct(Set.of(), KernelEncryption.Installed.NOTHING);
+    record IpsecState(Set<InetAddress> hosts, KernelEncryption.InstalledState installed) {
+        static final IpsecState NOT = new IpsecState(Set.of(), KernelEncryption.InstalledState.NOTHING);
     }
 
-    Direct direct() {
+    IpsecState direct() {
         return kernelTunnels
-                .map(tunnels -> new Direct(tunnels.confirmedPeers(), tunnels.installed()))
-                .orElse(Direct.NOT);
+                .map(tunnels -> new IpsecState(tunnels.confirmedPeers(), tunnels.installed()))
+                .orElse(IpsecState.NOT);
     }
 
     /// Applies new orders. Keys that were replaced are never used again.
@@ -140,8 +140,8 @@ final class ActiveNetwork {
 
     private void sendHandshake(Peer peer, long challenge, long response) {
         OverlayKeys keys = desired.keys();
-        KernelTunnels.Report report =
-                kernelTunnels.map(tunnels -> tunnels.report(peer.host())).orElse(KernelTunnels.Report.NONE);
+        KernelTunnels.IpsecStatus report =
+                kernelTunnels.map(tunnels -> tunnels.report(peer.host())).orElse(KernelTunnels.IpsecStatus.NONE);
         PeerHandshake handshake = new PeerHandshake(
                 desired.vni(),
                 keys.present(),

@@ -36,22 +36,22 @@ public final class EncryptionLink implements Closeable {
     private final SecureRandom random = new SecureRandom();
     private final Epoll epoll;
     private final UdpSocket datagrams;
-    private final ActiveNetwork.Shared shared;
+    private final ActiveNetwork.SharedResources shared;
     private final Runnable onDirectPeers;
     private final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
     private final Set<String> active = ConcurrentHashMap.newKeySet();
-    private final Map<String, ActiveNetwork.Direct> direct = new ConcurrentHashMap<>();
+    private final Map<String, ActiveNetwork.IpsecState> direct = new ConcurrentHashMap<>();
     private final Thread thread = LastingThreads.platform("encryption").unstarted(this::work);
     /// Used only by the thread.
     private final Map<String, ActiveNetwork> networks = new HashMap<>();
 
     private volatile boolean closed;
 
-    private EncryptionLink(UdpSocket datagrams, Epoll epoll, Local local, Kernel kernel) {
+    private EncryptionLink(UdpSocket datagrams, Epoll epoll, LocalEndpoint local, KernelOffload kernel) {
         this.datagrams = datagrams;
         this.epoll = epoll;
         onDirectPeers = kernel.onDirectPeers();
-        shared = new ActiveNetwork.Shared(
+        shared = new ActiveNetwork.SharedResources(
                 datagrams, local, this::number, new ActiveNetwork.Buffers(arena), kernel.encryption());
     }
 
@@ -60,17 +60,17 @@ public final class EncryptionLink implements Closeable {
     /// @param advertised the address that the managers and other nodes know
     /// @param source the address of an interface of this host, at which packets for `advertised` arrive
     /// @param port UDP port of all nodes
-    public record Local(InetAddress advertised, InetAddress source, int port) {}
+    public record LocalEndpoint(InetAddress advertised, InetAddress source, int port) {}
 
     /// Encryption by this node's kernel.
     ///
     /// @param encryption empty if the kernel cannot encrypt, or must not
     /// @param onDirectPeers called on the link's thread after [#directPeers] has changed
-    public record Kernel(Optional<KernelEncryption> encryption, Runnable onDirectPeers) {}
+    public record KernelOffload(Optional<KernelEncryption> encryption, Runnable onDirectPeers) {}
 
     /// @param host the namespace with the node's addresses
     /// @throws IOException if the link cannot be opened; the message is for users
-    public static EncryptionLink open(NetworkNamespace host, Local local, Kernel kernel) throws IOException {
+    public static EncryptionLink open(NetworkNamespace host, LocalEndpoint local, KernelOffload kernel) throws IOException {
         if (!(local.advertised() instanceof Inet4Address) || !(local.source() instanceof Inet4Address source)) {
             throw new IOException("encrypted networks need IPv4 addresses between the nodes, and this one has "
                     + local.advertised().getHostAddress());
@@ -110,15 +110,15 @@ public final class EncryptionLink implements Closeable {
         return directOf(network).hosts();
     }
 
-    private ActiveNetwork.Direct directOf(String network) {
-        return direct.getOrDefault(network, ActiveNetwork.Direct.NOT);
+    private ActiveNetwork.IpsecState directOf(String network) {
+        return direct.getOrDefault(network, ActiveNetwork.IpsecState.NOT);
     }
 
     /// Whether the kernel still has all associations and policies of a network.
     public boolean isComplete(String network, int vni) throws IOException {
-        ActiveNetwork.Direct before = directOf(network);
+        ActiveNetwork.IpsecState before = directOf(network);
         // If they differ between the two reads, the link's thread is just changing them.
-        return before.installed().equals(KernelEncryption.Installed.NOTHING)
+        return before.installed().equals(KernelEncryption.InstalledState.NOTHING)
                 || shared.kernel().isEmpty()
                 || shared.kernel().get().hasAll(vni, before.installed())
                 || !before.equals(directOf(network));
@@ -167,16 +167,16 @@ public final class EncryptionLink implements Closeable {
         }
     }
 
-    private interface Step {
+    private interface NetworkOperation {
         void run() throws IOException;
     }
 
     /// Runs a step, and notifies of changed direct peers. A failed step stops the network.
-    private void guarded(ActiveNetwork active, Step step) {
+    private void guarded(ActiveNetwork active, NetworkOperation step) {
         try {
             step.run();
-            ActiveNetwork.Direct before = directOf(active.id());
-            ActiveNetwork.Direct now = active.direct();
+            ActiveNetwork.IpsecState before = directOf(active.id());
+            ActiveNetwork.IpsecState now = active.direct();
             direct.put(active.id(), now);
             if (!now.hosts().equals(before.hosts())) {
                 onDirectPeers.run();

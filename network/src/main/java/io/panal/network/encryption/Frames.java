@@ -47,10 +47,10 @@ final class Frames {
 
     /// Encrypts with one key. The caller must use each number only once.
     static final class Encryptor {
-        private final Key key;
+        private final KeyedCipher key;
 
         Encryptor(byte[] key) {
-            this.key = new Key(key);
+            this.key = new KeyedCipher(key);
         }
 
         /// @param packet receives header, encrypted frame and tag, from its beginning
@@ -70,11 +70,11 @@ final class Frames {
 
     /// Decrypts with one key, and accepts each number only once.
     static final class Decryptor {
-        private final Key key;
+        private final KeyedCipher key;
         private final ReplayWindow window = new ReplayWindow();
 
         Decryptor(byte[] key) {
-            this.key = new Key(key);
+            this.key = new KeyedCipher(key);
         }
 
         /// @param length the length of the packet
@@ -95,12 +95,12 @@ final class Frames {
         }
     }
 
-    private static final class Key {
+    private static final class KeyedCipher {
         private final SecretKeySpec key;
         private final Cipher cipher;
         private final ByteBuffer nonce = ByteBuffer.allocate(NONCE_BYTES);
 
-        Key(byte[] key) {
+        KeyedCipher(byte[] key) {
             this.key = new SecretKeySpec(key, "ChaCha20");
             try {
                 cipher = Cipher.getInstance(CIPHER);

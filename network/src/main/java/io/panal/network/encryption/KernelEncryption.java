@@ -33,10 +33,10 @@ public final class KernelEncryption implements Closeable {
     /// What the kernel has for a network.
     ///
     /// @param tunnels the number of peers
-    record Installed(Set<Xfrm.Association> associations, int tunnels) {
-        static final Installed NOTHING = new Installed(Set.of(), 0);
+    record InstalledState(Set<Xfrm.Association> associations, int tunnels) {
+        static final InstalledState NOTHING = new InstalledState(Set.of(), 0);
 
-        Installed {
+        InstalledState {
             associations = Set.copyOf(associations);
         }
     }
@@ -72,7 +72,7 @@ public final class KernelEncryption implements Closeable {
     }
 
     /// Whether the kernel has these associations, their outbound policies, and the inbound policy.
-    boolean hasAll(int vni, Installed installed) throws IOException {
+    boolean hasAll(int vni, InstalledState installed) throws IOException {
         return Set.copyOf(Xfrm.associations(xfrm, interfaceId(vni))).containsAll(installed.associations())
                 && Xfrm.countPolicies(xfrm, interfaceId(vni)) > installed.tunnels();
     }

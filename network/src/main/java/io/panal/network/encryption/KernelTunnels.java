@@ -36,7 +36,7 @@ final class KernelTunnels {
     private List<Xfrm.Association> leftovers;
     private Optional<OverlayKeys> keys = Optional.empty();
 
-    private KernelTunnels(Ends ends, Peer.Context context, List<Xfrm.Association> leftovers) {
+    private KernelTunnels(LocalSide ends, Peer.Context context, List<Xfrm.Association> leftovers) {
         this.kernel = ends.kernel();
         this.local = ends.local();
         this.inside = ends.inside();
@@ -48,9 +48,9 @@ final class KernelTunnels {
     ///
     /// @param local source address of this host
     /// @param inside a socket in the overlay's namespace, whose packets can only leave by IPsec
-    record Ends(KernelEncryption kernel, Inet4Address local, DatagramChannel inside) {}
+    record LocalSide(KernelEncryption kernel, Inet4Address local, DatagramChannel inside) {}
 
-    static KernelTunnels open(Ends ends, Peer.Context context) throws IOException {
+    static KernelTunnels open(LocalSide ends, Peer.Context context) throws IOException {
         int interfaceId = KernelEncryption.interfaceId(context.vni());
         ends.kernel().xfrm().send(Xfrm.inboundPolicy(interfaceId));
         return new KernelTunnels(ends, context, Xfrm.associations(ends.kernel().xfrm(), interfaceId));
@@ -135,20 +135,20 @@ final class KernelTunnels {
     /// What this node reports to a peer about its kernel.
     ///
     /// @param peerRun run id of the peer whose packets the kernel decrypts; 0 for none
-    record Report(long peerRun, boolean hasReceived) {
-        static final Report NONE = new Report(0, false);
+    record IpsecStatus(long peerRun, boolean hasReceived) {
+        static final IpsecStatus NONE = new IpsecStatus(0, false);
     }
 
     /// The report for a peer. It also sends a test packet by the kernel, until the peer has confirmed one.
-    Report report(InetAddress peer) {
+    IpsecStatus report(InetAddress peer) {
         KernelTunnel tunnel = tunnels.get(peer);
         if (tunnel == null) {
-            return Report.NONE;
+            return IpsecStatus.NONE;
         }
         if (tunnel.peerState() == KernelTunnel.PeerState.UNKNOWN) {
             sendTestPacket(peer);
         }
-        return new Report(tunnel.peerRun(), tunnel.hasReceived());
+        return new IpsecStatus(tunnel.peerRun(), tunnel.hasReceived());
     }
 
     private void sendTestPacket(InetAddress peer) {
@@ -169,8 +169,8 @@ final class KernelTunnels {
     }
 
     /// What the kernel must contain for these tunnels.
-    KernelEncryption.Installed installed() {
-        return new KernelEncryption.Installed(
+    KernelEncryption.InstalledState installed() {
+        return new KernelEncryption.InstalledState(
                 tunnels.values().stream().flatMap(KernelTunnel::associations).collect(Collectors.toSet()),
                 tunnels.size());
     }

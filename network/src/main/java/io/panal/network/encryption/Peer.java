@@ -23,7 +23,7 @@ final class Peer {
     private final Deque<byte[]> waiting = new ArrayDeque<>();
     private final Map<Integer, Frames.Decryptor> decryptors = new HashMap<>();
     private OptionalLong runId = OptionalLong.empty();
-    private Optional<Encryption> encryption = Optional.empty();
+    private Optional<CachedEncryptor> encryption = Optional.empty();
     private long challenge;
     private long number;
     private long contactedAt;
@@ -33,7 +33,7 @@ final class Peer {
     /// @param runId the run id of this node's daemon in this network: 64 random bits
     record Context(String network, int vni, long runId) {}
 
-    private record Encryption(int generation, Frames.Encryptor encryptor) {}
+    private record CachedEncryptor(int generation, Frames.Encryptor encryptor) {}
 
     /// @param now a reading of [System#nanoTime]
     Peer(byte[] address, Context context, long now) {
@@ -114,8 +114,8 @@ final class Peer {
     }
 
     Frames.Encryptor encryptor(OverlayKeys keys) {
-        Optional<Encryption> right = encryption.filter(known -> known.generation() == keys.present());
-        Encryption current = right.orElseGet(() -> new Encryption(
+        Optional<CachedEncryptor> right = encryption.filter(known -> known.generation() == keys.present());
+        CachedEncryptor current = right.orElseGet(() -> new CachedEncryptor(
                 keys.present(),
                 new Frames.Encryptor(KeyDerivation.frames(
                         keys.secret(keys.present()).orElseThrow(),

@@ -1,7 +1,7 @@
 package io.panal.network.local;
 
 import io.panal.core.host.CreateNetwork;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
@@ -130,7 +130,7 @@ public final class LocalNetworks {
     /// All networks, the default one first, then by age. Networks of the swarm are left out, because the managers
     /// list them.
     public List<LocalNetwork> list() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             return networks.values().stream()
                     .filter(network -> !network.kind().ofSwarm())
                     .sorted(Comparator.comparing(network -> !network.isDefault()))
@@ -161,7 +161,7 @@ public final class LocalNetworks {
 
     /// The network for containers without a chosen one. It is created if needed.
     public LocalNetwork defaultNetwork() throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             Optional<LocalNetwork> existing =
                     networks.values().stream().filter(LocalNetwork::isDefault).findFirst();
             return existing.isPresent() ? existing.get() : keep(newDefault());
@@ -181,7 +181,7 @@ public final class LocalNetworks {
     ///
     /// @throws InvalidNetworkException if it does not exist, or is in use
     public void removeGateway() throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             gateway.remove();
         }
     }
@@ -195,7 +195,7 @@ public final class LocalNetworks {
     ///
     /// @throws InvalidNetworkException if the request is invalid, or conflicts with another network
     public LocalNetwork create(NetworkRequest requested) throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             if (requested.name().isBlank()) {
                 throw InvalidNetworkException.invalid("invalid name: " + requested.name());
             }
@@ -250,7 +250,7 @@ public final class LocalNetworks {
     /// @param names the names of the task for others on this host
     /// @throws InvalidNetworkException if this host lacks the configuration network
     public TaskNetwork.Attachment join(String taskId, SwarmNetwork requested, List<String> names) throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             LocalNetwork existing = networks.get(requested.id());
             var kind = new NetworkRequest.Kind(
                     requested.internal(), false, false, false, requested.driver(), requested.like(), true);
@@ -277,7 +277,7 @@ public final class LocalNetworks {
 
     /// Detaches all other tasks from the networks of the swarm, and removes those without tasks. Safe to repeat.
     public void keepTasks(Predicate<String> isKept) throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             for (LocalNetwork network : List.copyOf(networks.values())) {
                 if (network.kind().ofSwarm()) {
                     Set<String> owners = leases.owners(network.id());
@@ -376,7 +376,7 @@ public final class LocalNetworks {
     ///
     /// @throws InvalidNetworkException if it is in use
     public void remove(LocalNetwork network) throws IOException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             if (!leases.owners(network.id()).isEmpty()) {
                 throw InvalidNetworkException.forbidden(
                         "error while removing network: network %s id %s has active endpoints"
@@ -393,14 +393,14 @@ public final class LocalNetworks {
 
     /// Whether a container or task is attached to the network; always true for a configuration network.
     public boolean isUsed(LocalNetwork network) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             return !leases.owners(network.id()).isEmpty() || network.isConfigOnly();
         }
     }
 
     /// The usage of each subnet; empty for a configuration network.
     public List<SubnetUsage> usage(LocalNetwork network) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             return network.isConfigOnly()
                     ? List.of()
                     : network.subnets().stream()
@@ -424,21 +424,21 @@ public final class LocalNetworks {
     /// @return addresses by network id, IPv4 first
     /// @throws InvalidNetworkException if an address is not available; the owner then keeps what it had
     public Map<String, List<Cidr>> lease(String owner, List<LeaseRequest> requests) throws InvalidNetworkException {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             return leases.assignAll(owner, requests);
         }
     }
 
     /// Releases an owner's addresses in all other networks. Safe to repeat.
     public void releaseOthers(String owner, Set<String> networkIds) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             leases.releaseOthers(owner, networkIds);
         }
     }
 
     /// Releases all addresses of an owner. Safe to repeat.
     public void release(String owner) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             leases.release(owner);
         }
     }

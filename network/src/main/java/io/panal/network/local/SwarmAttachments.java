@@ -6,7 +6,7 @@ import io.panal.core.agent.Upward;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.Interrupts;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.plan.Cidr;
@@ -80,7 +80,7 @@ public final class SwarmAttachments {
         }
     }
 
-    private record Key(String owner, String networkId) {}
+    private record AttachmentKey(String owner, String networkId) {}
 
     private SwarmAttachments(Optional<Dataplane> dataplane, LocalNetworks local) {
         this.dataplane = dataplane;
@@ -158,7 +158,7 @@ public final class SwarmAttachments {
     }
 
     private void change(Runnable change) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             change.run();
             changed.signalAll();
         }
@@ -166,14 +166,14 @@ public final class SwarmAttachments {
 
     /// The overlays on this node.
     public List<NetworkOrders.Overlay> networks() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             return orders.overlays();
         }
     }
 
     /// The networks of the swarm, as users see them.
     public List<Network> known() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             return orders.known();
         }
     }
@@ -360,16 +360,16 @@ public final class SwarmAttachments {
             return;
         }
         List<Guest> settled = new ArrayList<>();
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             orders.guests().stream()
                     .filter(guest -> !attaching.contains(guest.container()))
                     .forEach(settled::add);
         }
-        Map<Key, TaskNetwork.Attachment> attachments = attachments(dataplane.get());
+        Map<AttachmentKey, TaskNetwork.Attachment> attachments = attachments(dataplane.get());
         change(() -> returnLeases(settled.stream()
                 .filter(guest -> returned.contains(guest.id())
                         || !attachments.containsKey(
-                                new Key(guest.container(), guest.network().value())))
+                                new AttachmentKey(guest.container(), guest.network().value())))
                 .map(Guest::id)
                 .toList()));
         attachments.forEach((key, attachment) -> {
@@ -379,20 +379,20 @@ public final class SwarmAttachments {
         });
     }
 
-    private Map<Key, TaskNetwork.Attachment> attachments(Dataplane plane) {
-        Map<Key, TaskNetwork.Attachment> attachments = new LinkedHashMap<>();
+    private Map<AttachmentKey, TaskNetwork.Attachment> attachments(Dataplane plane) {
+        Map<AttachmentKey, TaskNetwork.Attachment> attachments = new LinkedHashMap<>();
         for (TaskNetwork task : plane.tasks()) {
             for (TaskNetwork.Attachment attachment : task.attachments()) {
                 if (task.isStandalone() && !local.isLocal(attachment.networkId())) {
-                    attachments.put(new Key(task.taskId(), attachment.networkId()), attachment);
+                    attachments.put(new AttachmentKey(task.taskId(), attachment.networkId()), attachment);
                 }
             }
         }
         return attachments;
     }
 
-    private boolean isWithoutLease(Key key) {
-        try (var _ = Held.lock(lock)) {
+    private boolean isWithoutLease(AttachmentKey key) {
+        try (var _ = HeldLock.lock(lock)) {
             return hasOrders
                     && !attaching.contains(key.owner())
                     && orders.guests().stream()
@@ -403,7 +403,7 @@ public final class SwarmAttachments {
 
     /// Requests a new lease for an attached container, whose old one ended while this node was away for long. It
     /// keeps its address if that is still free.
-    private void renew(Key key, TaskNetwork.Attachment attachment, Dataplane plane) {
+    private void renew(AttachmentKey key, TaskNetwork.Attachment attachment, Dataplane plane) {
         String address = Cidr.shown(Cidr.of(attachment.addressCidr()).address());
         try {
             var requested = new RequestedAddresses(address, "", List.of());
@@ -424,7 +424,7 @@ public final class SwarmAttachments {
         }
     }
 
-    private static void detach(Key key, Dataplane plane) {
+    private static void detach(AttachmentKey key, Dataplane plane) {
         for (TaskNetwork task : plane.tasks()) {
             if (task.taskId().equals(key.owner())) {
                 try {

@@ -132,9 +132,9 @@ public final class NameTable {
     }
 
     /// Adds an earlier daemon's names. They may be incomplete, so their networks do not count for [#hasAll].
-    public NameTable with(EarlierNames earlier) {
+    public NameTable with(SavedDnsNames earlier) {
         NameTable next = new NameTable();
-        for (EarlierNames.Zone old : earlier.zones()) {
+        for (SavedDnsNames.Zone old : earlier.zones()) {
             next.zones.put(
                     old.networkId(),
                     new LazyZone(ServiceNames.NONE, none -> new Zone(old.name(), none.next(old.services()))));

@@ -27,7 +27,7 @@ import org.pcollections.PMap;
 /// @param answers by name in lower case: the addresses of each service that has the name
 /// @param names by address: the name that a reverse query returns
 record ServiceNames(
-        List<OverlayNetwork.Service> services, PMap<String, List<Answer>> answers, PMap<InetAddress, String> names) {
+        List<OverlayNetwork.Service> services, PMap<String, List<RecordSet>> answers, PMap<InetAddress, String> names) {
     static final ServiceNames NONE = new ServiceNames(List.of(), HashTreePMap.empty(), HashTreePMap.empty());
     /// `tasks.NAME` is always a name of the cluster, but `tasks.example.org` may exist elsewhere.
     static final Pattern TASKS_OF_SERVICE = Pattern.compile("(all-)?tasks\\.[^.]+");
@@ -37,15 +37,15 @@ record ServiceNames(
     /// The addresses of a name in one service; none while no task has it.
     ///
     /// @param scope present if the name is a deployer's alias or host name
-    record Answer(OverlayNetwork.Service service, Set<InetAddress> addresses, Optional<NameScope> scope) {}
+    record RecordSet(OverlayNetwork.Service service, Set<InetAddress> addresses, Optional<NameScope> scope) {}
 
     ServiceNames next(List<OverlayNetwork.Service> next) {
         ListChange<OverlayNetwork.Service> change = ListChange.between(services, next);
-        PMap<String, List<Answer>> nextAnswers = answers;
+        PMap<String, List<RecordSet>> nextAnswers = answers;
         PMap<InetAddress, String> nextNames = names;
         for (OverlayNetwork.Service removed : change.removed()) {
             for (String name : addressesByName(removed).keySet()) {
-                List<Answer> others = nextAnswers.getOrDefault(name, List.of()).stream()
+                List<RecordSet> others = nextAnswers.getOrDefault(name, List.of()).stream()
                         .filter(answer -> !answer.service().equals(removed))
                         .toList();
                 nextAnswers = others.isEmpty() ? nextAnswers.minus(name) : nextAnswers.plus(name, others);
@@ -56,8 +56,8 @@ record ServiceNames(
             Set<String> unique = added.scope().isEmpty() ? Set.of() : uniqueNames(added);
             for (var entry : addressesByName(added).entrySet()) {
                 Optional<NameScope> scope = unique.contains(entry.getKey()) ? Optional.empty() : added.scope();
-                List<Answer> others = nextAnswers.getOrDefault(entry.getKey(), List.of());
-                List<Answer> all = Stream.concat(others.stream(), Stream.of(new Answer(added, entry.getValue(), scope)))
+                List<RecordSet> others = nextAnswers.getOrDefault(entry.getKey(), List.of());
+                List<RecordSet> all = Stream.concat(others.stream(), Stream.of(new RecordSet(added, entry.getValue(), scope)))
                         .toList();
                 nextAnswers = nextAnswers.plus(entry.getKey(), all);
             }
@@ -81,7 +81,7 @@ record ServiceNames(
                                 || answer.service().slotNames().stream().anyMatch(name::equalsIgnoreCase));
     }
 
-    Stream<Answer> seen(String name, Predicate<NameScope> isSeen) {
+    Stream<RecordSet> seen(String name, Predicate<NameScope> isSeen) {
         return answers.getOrDefault(name, List.of()).stream()
                 .filter(answer -> answer.scope().stream().allMatch(isSeen));
     }

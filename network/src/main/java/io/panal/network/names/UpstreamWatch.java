@@ -2,7 +2,7 @@ package io.panal.network.names;
 
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import java.nio.ByteBuffer;
@@ -84,7 +84,7 @@ public final class UpstreamWatch {
                 : Optional.of(Condition.warning(
                                 Kind.NETWORKS,
                                 "tasks cannot resolve outside names: " + failure,
-                                Cure.REPAIR_NAMES.text())
+                                Remedy.REPAIR_NAMES.text())
                         .withSubject("names"));
     }
 

@@ -142,7 +142,7 @@ public record OverlayNetwork(
             backends = List.copyOf(backends);
         }
 
-        /// Returns this object if no backend is avoided, so that [ListChange] recognizes it.
+        /// Returns this object if no backend is avoided, so that `ListChange` recognizes it.
         private Service without(Set<String> avoided) {
             List<Backend> others = others(backends, Backend::ip, avoided);
             return others.size() == backends.size() ? this : new Service(name, aliases, vips, others, scope, slotNames);

@@ -44,7 +44,7 @@ public final class BackendChains {
 
     /// Caches differences during one change, because all tasks of a node need the same ones for their different
     /// orders.
-    public static final class Differences {
+    public static final class DifferenceCache {
         /// By identity of the lists, because comparing their content would take as long as computing the
         /// difference.
         private final IdentityHashMap<List<InetAddress>, IdentityHashMap<List<InetAddress>, Difference>> known =

@@ -65,13 +65,13 @@ public final class ServiceTable {
     }
 
     /// The differences between IPv4 and IPv6.
-    private record Kind(String digit, int number, int offset, int bytes, Nftables.Type type, Field field) {
-        static final Kind IPV4 =
-                new Kind("4", Expression.FAMILY_IPV4, 16, 4, Nftables.Type.ADDRESS4, Field.DESTINATION4);
-        static final Kind IPV6 =
-                new Kind("6", Expression.FAMILY_IPV6, 24, 16, Nftables.Type.ADDRESS6, Field.DESTINATION6);
+    private record IpFamily(String digit, int number, int offset, int bytes, Nftables.Type type, Field field) {
+        static final IpFamily IPV4 =
+                new IpFamily("4", Expression.FAMILY_IPV4, 16, 4, Nftables.Type.ADDRESS4, Field.DESTINATION4);
+        static final IpFamily IPV6 =
+                new IpFamily("6", Expression.FAMILY_IPV6, 24, 16, Nftables.Type.ADDRESS6, Field.DESTINATION6);
 
-        static Kind of(InetAddress address) {
+        static IpFamily of(InetAddress address) {
             return address instanceof Inet4Address ? IPV4 : IPV6;
         }
 
@@ -90,7 +90,7 @@ public final class ServiceTable {
     /// @param desired versions for the networks of the task; an address without tasks rejects connections
     /// @param differences shared by all tasks of this node
     /// @return the addresses that lead to a task now and did not before
-    public Set<InetAddress> match(List<ServiceBackends> desired, BackendChains.Differences differences)
+    public Set<InetAddress> match(List<ServiceBackends> desired, BackendChains.DifferenceCache differences)
             throws IOException {
         if (!isWritten
                 && !mayExist
@@ -148,7 +148,7 @@ public final class ServiceTable {
     }
 
     private static boolean isSame(
-            Optional<List<InetAddress>> old, Optional<List<InetAddress>> now, BackendChains.Differences differences) {
+            Optional<List<InetAddress>> old, Optional<List<InetAddress>> now, BackendChains.DifferenceCache differences) {
         if (old.isEmpty() || now.isEmpty()) {
             return old.equals(now);
         }
@@ -162,7 +162,7 @@ public final class ServiceTable {
                 ? check.difference(netlink, TABLE_ID, other -> {
                     ServiceTable copy = new ServiceTable(other, seed, true);
                     copy.slots.putAll(slots);
-                    copy.match(services, new BackendChains.Differences());
+                    copy.match(services, new BackendChains.DifferenceCache());
                 })
                 : Optional.empty();
     }
@@ -175,7 +175,7 @@ public final class ServiceTable {
 
     /// Updates the set of addresses without tasks, which reject connections.
     private static void updateEmpty(Nftables change, InetAddress address, boolean before, boolean now) {
-        String set = "empty" + Kind.of(address).digit();
+        String set = "empty" + IpFamily.of(address).digit();
         if (before && !now) {
             change.remove(set, List.of(address.getAddress()));
         } else if (now && !before) {
@@ -186,7 +186,7 @@ public final class ServiceTable {
     /// Updates an address's slots. One task more or less of a thousand changes only one or two elements.
     private void updateBackends(
             Nftables change, InetAddress address, List<InetAddress> before, BackendChains.Order next) {
-        Kind kind = Kind.of(address);
+        IpFamily kind = IpFamily.of(address);
         List<InetAddress> after = next.slots();
         List<byte[]> removed = new ArrayList<>();
         List<Nftables.Element> added = new ArrayList<>();
@@ -207,7 +207,7 @@ public final class ServiceTable {
 
     /// Maps an address to the chain for its number of tasks.
     private void updateService(Nftables change, InetAddress address, int before, int after) {
-        Kind kind = Kind.of(address);
+        IpFamily kind = IpFamily.of(address);
         Optional<String> previous = chain(address, before);
         Optional<String> next = chain(address, after);
         if (previous.equals(next)) {
@@ -257,15 +257,15 @@ public final class ServiceTable {
         return backends == 0
                 ? Optional.empty()
                 : Optional.of(
-                        BackendChains.chain("of" + Kind.of(address).digit(), slots(backends), address.hashCode()));
+                        BackendChains.chain("of" + IpFamily.of(address).digit(), slots(backends), address.hashCode()));
     }
 
     /// The chain that always chooses slot 0.
-    private static String first(Kind kind) {
+    private static String first(IpFamily kind) {
         return "first" + kind.digit();
     }
 
-    private static Expression[] balance(Kind kind, int backends) {
+    private static Expression[] balance(IpFamily kind, int backends) {
         // The family is known by then, but without it `nft` does not list the destination as an address.
         return all(
                 isFamily(kind.number()),
@@ -278,7 +278,7 @@ public final class ServiceTable {
 
     private static void addRules(Nftables table) {
         table.chain("connecting", "nat", Nftables.Hook.OUTPUT, -100);
-        for (Kind kind : List.of(Kind.IPV4, Kind.IPV6)) {
+        for (IpFamily kind : List.of(IpFamily.IPV4, IpFamily.IPV6)) {
             String digit = kind.digit();
             table.set("empty" + digit, kind.type());
             table.verdictMap("service" + digit, kind.type());

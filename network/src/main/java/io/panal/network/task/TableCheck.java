@@ -14,7 +14,7 @@ import java.util.Optional;
 /// It writes the wanted table into an empty namespace and reads it back, because only the kernel knows how it stores
 /// rules. Open sockets keep that namespace.
 public final class TableCheck implements Closeable {
-    /// What a table should contain, in a [Deviation].
+    /// What a table should contain, in a `Deviation`.
     public static final String AS_WRITTEN = "as this node writes it";
 
     private static final int MTU = 1500;

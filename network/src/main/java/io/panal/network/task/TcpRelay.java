@@ -19,12 +19,12 @@ public final class TcpRelay {
 
     /// Chooses the address that a client is relayed to; empty closes the connection.
     @FunctionalInterface
-    public interface Target {
+    public interface TargetSelector {
         Optional<InetSocketAddress> of(SocketChannel client) throws IOException;
     }
 
     /// @param listening bound in `namespace`; the result closes it
-    public static Acceptor start(ServerSocketChannel listening, NetworkNamespace namespace, Target target) {
+    public static Acceptor start(ServerSocketChannel listening, NetworkNamespace namespace, TargetSelector target) {
         return Acceptor.start(listening, CLIENTS, (client, share) -> {
             // Only this process can notice that the client's host has failed.
             client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);

@@ -89,17 +89,17 @@ final class Hosts implements AutoCloseable {
     }
 
     Dataplane dataplane(int host, Dataplane.Tuning tuning) throws IOException {
-        return dataplane(new Dataplane.Place(runDirectory(host), host(host), resolvConf()), tuning);
+        return dataplane(new Dataplane.Environment(runDirectory(host), host(host), resolvConf()), tuning);
     }
 
-    Dataplane dataplane(Dataplane.Place place, Dataplane.Tuning tuning) throws IOException {
+    Dataplane dataplane(Dataplane.Environment place, Dataplane.Tuning tuning) throws IOException {
         Dataplane dataplane = Dataplane.open(place, tuning);
         open.add(dataplane);
         return dataplane;
     }
 
     Dataplane dataplane(int host) throws IOException {
-        Dataplane dataplane = Dataplane.open(new Dataplane.Place(runDirectory(host), host(host), resolvConf()));
+        Dataplane dataplane = Dataplane.open(new Dataplane.Environment(runDirectory(host), host(host), resolvConf()));
         open.add(dataplane);
         return dataplane;
     }

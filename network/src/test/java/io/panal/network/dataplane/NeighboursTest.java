@@ -272,7 +272,7 @@ class NeighboursTest {
     private void removeFilters() throws IOException {
         in(task(11).path(), "nft delete table inet panal_ports");
         in(Hosts.host(1).path(), "nft delete table bridge panal");
-        for (Path overlay : Dataplane.files(Dataplane.Place.overlaysIn(hosts.runDirectory(1)))) {
+        for (Path overlay : Dataplane.files(Dataplane.Environment.overlaysIn(hosts.runDirectory(1)))) {
             in(overlay, "nft flush ruleset");
         }
     }

@@ -25,7 +25,7 @@ final class OrderBench {
     private OrderBench() {}
 
     /// Tasks of one service, `here` of them on the first host.
-    private record Crowd(int here, int elsewhere) {
+    private record Workload(int here, int elsewhere) {
         private static String address(int number) {
             return "10.4.%d.%d".formatted(number / 250, 2 + number % 250);
         }
@@ -81,7 +81,7 @@ final class OrderBench {
     }
 
     public static void main(String[] arguments) throws Exception {
-        Crowd crowd = new Crowd(
+        Workload crowd = new Workload(
                 arguments.length > 0 ? Integer.parseInt(arguments[0]) : 166,
                 arguments.length > 1 ? Integer.parseInt(arguments[1]) : 834);
         try (Hosts hosts = new Hosts(HOSTS)) {
@@ -100,7 +100,7 @@ final class OrderBench {
         System.exit(0);
     }
 
-    private static void time(String what, Dataplane dataplane, Crowd crowd, boolean grows) throws IOException {
+    private static void time(String what, Dataplane dataplane, Workload crowd, boolean grows) throws IOException {
         var machine = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         List<Long> each = new ArrayList<>();
         long spent = machine.getProcessCpuTime();

@@ -199,7 +199,7 @@ class SavedRulesetTest {
         assertThat(Rulesets.list(Hosts.host(1)))
                 .doesNotContain("8080", PREVIOUS_NODE)
                 .contains("table inet own")
-                .containsOnlyOnce(Firewalls.COMMENT);
+                .containsOnlyOnce(ForeignFirewalls.COMMENT);
     }
 
     /// Sensors and log senders never change their port, so the kernel would keep its first choice for ever.

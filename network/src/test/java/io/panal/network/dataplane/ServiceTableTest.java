@@ -95,7 +95,7 @@ class ServiceTableTest {
                 VirtualAddresses addresses = new VirtualAddresses();
                 ServiceTable table = new ServiceTable(netfilter, 7, false);
                 for (int now : new int[] {tasks, tasks + 1, tasks, tasks - 1}) {
-                    table.match(backends(addresses, now), new BackendChains.Differences());
+                    table.match(backends(addresses, now), new BackendChains.DifferenceCache());
                     assertThat(shares(servers, now))
                             .allSatisfy(share -> assertThat(share).isBetween(TURNS * 3 / 4, TURNS * 5 / 4));
                 }

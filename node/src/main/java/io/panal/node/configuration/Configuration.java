@@ -30,8 +30,8 @@ public record Configuration(ObjectNode values) {
     ///
     /// @param flags values by [Key#flag], in their order on the command line
     /// @param file file that the user named
-    public record Asked(Map<String, List<String>> flags, Optional<Path> file) {
-        public Asked {
+    public record CommandLine(Map<String, List<String>> flags, Optional<Path> file) {
+        public CommandLine {
             flags = Map.copyOf(flags);
         }
 

@@ -22,8 +22,8 @@ final class ContainerSettings {
     /// Name resolution like the host's.
     static final NamesPlan OF_HOST = NamesPlan.of("");
 
-    private static final LogDriverOptions.Subject SAMPLE =
-            new LogDriverOptions.Subject("0".repeat(64), "name", "image", "id", Map.of(), List.of());
+    private static final LogDriverOptions.ContainerMetadata SAMPLE =
+            new LogDriverOptions.ContainerMetadata("0".repeat(64), "name", "image", "id", Map.of(), List.of());
 
     private static final String PATH = "path";
     private static final String SHIM = "runtimeType";

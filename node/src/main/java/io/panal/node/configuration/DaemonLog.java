@@ -53,7 +53,7 @@ public record DaemonLog(Level level, boolean isJson) {
         }
         Handler handler = new ConsoleHandler();
         handler.setLevel(Level.ALL);
-        handler.setFormatter(isJson ? new Objects() : isJournal() ? new JournalLines() : new Lines());
+        handler.setFormatter(isJson ? new JsonFormatter() : isJournal() ? new JournalFormatter() : new TextFormatter());
         ALL.addHandler(handler);
         ALL.setLevel(level.intValue() < Level.INFO.intValue() ? Level.INFO : level);
         PANAL.setLevel(level);
@@ -91,7 +91,7 @@ public record DaemonLog(Level level, boolean isJson) {
     }
 
     /// `2026-01-31T12:00:00.123Z info  daemon ready took=PT0.9S`
-    private static final class Lines extends Formatter {
+    private static final class TextFormatter extends Formatter {
         @Override
         public String format(LogRecord record) {
             Instant time = record.getInstant().truncatedTo(ChronoUnit.MILLIS);
@@ -100,7 +100,7 @@ public record DaemonLog(Level level, boolean isJson) {
     }
 
     /// Begins each line with its priority, for `journalctl -p`. Source: sd-daemon(3).
-    private static final class JournalLines extends Formatter {
+    private static final class JournalFormatter extends Formatter {
         @Override
         public String format(LogRecord record) {
             int priority = switch (word(record.getLevel())) {
@@ -114,7 +114,7 @@ public record DaemonLog(Level level, boolean isJson) {
         }
     }
 
-    private static final class Objects extends Formatter {
+    private static final class JsonFormatter extends Formatter {
         @Override
         public String format(LogRecord record) {
             ObjectNode line = JsonMapper.shared().createObjectNode();

@@ -9,7 +9,7 @@ import tools.jackson.databind.JsonNode;
 /// @param flag name of the flag without dashes, such as `label`
 /// @param about what it does; or why it has no effect; or why it is refused, and what to do instead
 /// @param harmless values of a refused key that are accepted because they change nothing, as JSON
-public record Key(String name, String flag, Form form, Treatment treatment, String about, List<String> harmless) {
+public record Key(String name, String flag, SettingType form, Treatment treatment, String about, List<String> harmless) {
     /// How the daemon treats a key.
     public enum Treatment {
         HONOURED,

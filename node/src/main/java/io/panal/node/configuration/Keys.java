@@ -140,7 +140,7 @@ public final class Keys {
         return new Key(
                 name,
                 names.length > 1 ? names[1] : name,
-                Form.valueOf(cells[1]),
+                SettingType.valueOf(cells[1]),
                 names[0].endsWith("*") ? Treatment.RELOADED : treatment,
                 cells[cells.length - 1],
                 harmless.isBlank() ? List.of() : List.of(harmless.split(" ", -1)));

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// The daemon's present settings; reloads its file while it runs.
 public final class ReloadableSettings {
-    private final Configuration.Asked asked;
+    private final Configuration.CommandLine asked;
     private volatile Configuration configuration;
     private volatile DaemonOptions options;
     private volatile DaemonLog log;
@@ -14,7 +14,7 @@ public final class ReloadableSettings {
     /// Reads and checks all settings; changes nothing.
     ///
     /// @throws IOException with a message for the user
-    public ReloadableSettings(Configuration.Asked asked) throws IOException {
+    public ReloadableSettings(Configuration.CommandLine asked) throws IOException {
         this.asked = asked;
         configuration = asked.read();
         options = DaemonOptions.of(configuration);

@@ -9,7 +9,7 @@ import io.panal.containers.specification.Volumes;
 import io.panal.core.access.Operation;
 import io.panal.core.api.ApiRefusal;
 import io.panal.core.model.Condition;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.http.ApiVersion;
 import io.panal.http.Call;
 import io.panal.http.ClientLimits;
@@ -74,7 +74,7 @@ import io.panal.node.engine.system.MetricCalls;
 import io.panal.node.engine.system.SwarmMetrics;
 import io.panal.node.engine.system.VersionCalls;
 import io.panal.node.health.Diagnosis;
-import io.panal.node.host.BuildRuns;
+import io.panal.node.host.BuildCommandRunner;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerStarts;
 import io.panal.node.host.EventFeed;
@@ -88,7 +88,7 @@ import io.panal.node.swarm.TaskLogs;
 import io.panal.node.usage.NodeUsages;
 import io.panal.node.usage.SwarmUsage;
 import io.panal.volumes.backup.Restic;
-import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.VolumeCarrier;
 import io.panal.node.engine.cluster.CarryCalls;
 import java.io.IOException;
 import java.time.Clock;
@@ -122,7 +122,7 @@ public final class Engine implements Handler, AutoCloseable {
             SwarmRegistry registry,
             Restic.Setup restic,
             ImageSource taskImages,
-            Carrier carrier) {}
+            VolumeCarrier carrier) {}
 
     private final Router router;
     private final ClusterCalls cluster;
@@ -173,7 +173,7 @@ public final class Engine implements Handler, AutoCloseable {
         var containerJson = new ContainerJson(shared.containers(), attached, Clock.systemUTC());
         var uploads = new UploadedArchives(parts.facts().dataRoot().resolve("archives"));
         uploads.clear();
-        BuildRuns.clearLeftovers(shared);
+        BuildCommandRunner.clearLeftovers(shared);
         remote = new RemoteTasks(shared.lookup(), parts.swarm(), parts.engines());
         var executions = new ExecCalls(shared);
         new InfoCalls(parts.facts(), parts.swarm(), shared, parts.events(), parts.proxies()).routes(router);
@@ -203,7 +203,7 @@ public final class Engine implements Handler, AutoCloseable {
                 shared.containers(),
                 host.images(),
                 new BuildkitBuilds(shared, host.images(), uploads),
-                new Buildkit.Name(
+                new Buildkit.EngineInfo(
                         parts.facts().engineId(),
                         parts.facts().version(),
                         parts.facts().dataRoot().resolve("build-contexts")));
@@ -269,10 +269,10 @@ public final class Engine implements Handler, AutoCloseable {
     public List<Condition> conditions() {
         boolean _ = users.follow();
         Optional<Condition> ofPort = users.problem()
-                .map(reason -> Condition.warning(Condition.Kind.PORTS, reason, Cure.FREE_PORT.text())
+                .map(reason -> Condition.warning(Condition.Kind.PORTS, reason, Remedy.FREE_PORT.text())
                         .withSubject("users"));
         Optional<Condition> ofDisk = audit.problem()
-                .map(reason -> Condition.warning(Condition.Kind.DISK, reason, Cure.FREE_AUDIT_DISK.text())
+                .map(reason -> Condition.warning(Condition.Kind.DISK, reason, Remedy.FREE_AUDIT_DISK.text())
                         .withSubject("audit"));
         return Stream.concat(ofPort.stream(), ofDisk.stream()).toList();
     }

@@ -7,11 +7,11 @@ import io.panal.core.health.ConditionHistory;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.SpareCarriers;
 import io.panal.kernel.time.Stopwatch;
-import io.panal.kernel.time.Waits;
+import io.panal.kernel.time.StallMonitor;
 import io.panal.manager.runtime.ChangeSignal;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,7 +62,7 @@ final class HostChecks implements AutoCloseable {
         carriers.start();
     }
 
-    /// The conditions of the last look. If a look hangs, [Waits] says so.
+    /// The conditions of the last look. If a look hangs, [StallMonitor] says so.
     List<Condition> conditions() {
         return conditions;
     }
@@ -102,7 +102,7 @@ final class HostChecks implements AutoCloseable {
 
     /// What cannot be checked twice in a row is not ok.
     private List<Condition> look(Kind kind, Check check) {
-        try (var _ = Waits.begin("checks", "the check of " + kind.word(), CHECK_LIMIT)) {
+        try (var _ = StallMonitor.begin("checks", "the check of " + kind.word(), CHECK_LIMIT)) {
             List<Condition> found = check.look();
             failing.remove(kind);
             return found;
@@ -114,7 +114,7 @@ final class HostChecks implements AutoCloseable {
                             "the check of %s fails: %s"
                                     .formatted(
                                             kind.word(), failed instanceof IOException ? failed.getMessage() : failed),
-                            Cure.REMOVE_CAUSE.text()));
+                            Remedy.REMOVE_CAUSE.text()));
         }
     }
 

@@ -12,7 +12,7 @@ import io.panal.core.model.Service;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
-import io.panal.node.health.HealthQuestion.Reply;
+import io.panal.node.health.HealthRequest.Reply;
 import io.panal.manager.runtime.ManagerRole;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -32,11 +32,11 @@ final class LeaderHealth {
     /// So many tasks, or list entries in specs, explain a slow list better than a busy host does.
     private static final int LARGE_SWARM = 10_000;
 
-    private record Duty(long term, Id<Secret> receiver) {}
+    private record SenderKey(long term, Id<Secret> receiver) {}
 
     private final ManagerRole role;
     private final Supplier<List<Condition>> leaderConditions;
-    private final Map<Duty, AlertSender> senders = new ConcurrentHashMap<>();
+    private final Map<SenderKey, AlertSender> senders = new ConcurrentHashMap<>();
     private List<Problem> listed = List.of();
     private Deadline reused = Deadline.after(Duration.ZERO);
 
@@ -45,13 +45,13 @@ final class LeaderHealth {
         this.leaderConditions = leaderConditions;
     }
 
-    Reply reply(HealthQuestion question) {
+    Reply reply(HealthRequest question) {
         return switch (question) {
-            case HealthQuestion.ListProblems _ -> new Reply(Problems.limited(problems()), "", "");
-            case HealthQuestion.ShowScaling(Id<Service> service) -> new Reply(List.of(), scaling(service), "");
-            case HealthQuestion.ShowTraffic(String service) ->
+            case HealthRequest.ListProblems _ -> new Reply(Problems.limited(problems()), "", "");
+            case HealthRequest.ShowScaling(Id<Service> service) -> new Reply(List.of(), scaling(service), "");
+            case HealthRequest.ShowTraffic(String service) ->
                 new Reply(List.of(), "", "", true, true, TrafficStatus.all(service, role.observe()));
-            case HealthQuestion.TestReceiver(String name) -> new Reply(List.of(), "", test(name));
+            case HealthRequest.TestReceiver(String name) -> new Reply(List.of(), "", test(name));
         };
     }
 
@@ -64,7 +64,7 @@ final class LeaderHealth {
         return role.view().alertSecrets().stream()
                 .filter(secret -> secret.spec().name().equals(name))
                 .findFirst()
-                .map(secret -> sender(new Duty(role.term(), secret.id()), secret)
+                .map(secret -> sender(new SenderKey(role.term(), secret.id()), secret)
                         .test()
                         .map(reason -> "the test did not reach %s: %s".formatted(name, reason))
                         .orElse(""))
@@ -93,12 +93,12 @@ final class LeaderHealth {
         long term = role.term();
         if (term > 0) {
             for (Secret secret : role.view().alertSecrets()) {
-                AlertSender _ = sender(new Duty(term, secret.id()), secret);
+                AlertSender _ = sender(new SenderKey(term, secret.id()), secret);
             }
         }
     }
 
-    private AlertSender sender(Duty duty, Secret secret) {
+    private AlertSender sender(SenderKey duty, Secret secret) {
         return senders.computeIfAbsent(duty, _ -> {
             var sender = new AlertSender(role, duty.term(), secret, this::problems);
             LastingThreads.virtual("alerts").start(() -> {

@@ -4,9 +4,9 @@ import static java.lang.System.Logger.Level.DEBUG;
 
 import io.panal.consensus.log.Member;
 import io.panal.containers.watch.DiskWatch;
-import io.panal.containers.watch.ProcessorWatch;
+import io.panal.containers.watch.CpuWatch;
 import io.panal.core.agent.Downward.Surroundings;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.health.ConditionHistory;
 import io.panal.core.health.LostLeader;
 import io.panal.core.health.Problems;
@@ -17,7 +17,7 @@ import io.panal.core.member.NodeFacts;
 import io.panal.core.model.AddressReport;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
@@ -25,7 +25,7 @@ import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
-import io.panal.kernel.time.Waits;
+import io.panal.kernel.time.StallMonitor;
 import io.panal.network.dataplane.PeerProbes;
 import io.panal.manager.runtime.Halt;
 import io.panal.manager.runtime.HealthLink;
@@ -64,13 +64,13 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private final Consumer<String> broken;
     private final ConditionHistory standing = new ConditionHistory();
     private final Stopwatch uptime = Stopwatch.started();
-    private volatile Optional<Running> running = Optional.empty();
+    private volatile Optional<Monitors> running = Optional.empty();
     private volatile Surroundings around = Surroundings.NONE;
 
     private volatile Supplier<List<Condition>> ofEngine = List::of;
     private volatile Runnable usersChanged = () -> {};
 
-    private record Running(SwarmNode node, HostChecks checks, DiskWatch disks, ProcessorWatch processors) {}
+    private record Monitors(SwarmNode node, HostChecks checks, DiskWatch disks, CpuWatch processors) {}
 
     /// @param broken ends the process
     public NodeHealth(MovingAddresses addresses, Consumer<String> broken) {
@@ -82,11 +82,11 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         host.proxy().watch(node::session, () -> around);
         var directories = host.options().directories();
         var disks = new DiskWatch(host.containers(), directories.data(), directories.run());
-        var processors = new ProcessorWatch(host.containers(), directories.controlGroup());
+        var processors = new CpuWatch(host.containers(), directories.controlGroup());
         var all = host.checks(node, () -> around, disks, processors);
         all.put(Kind.DAEMON, () -> ofEngine.get());
         var checks = new HostChecks(all, node::reportConditions);
-        running = Optional.of(new Running(node, checks, disks, processors));
+        running = Optional.of(new Monitors(node, checks, disks, processors));
         checks.start();
         addresses.start(() -> node.session() == NodeFacts.Session.OPEN, () -> around, node::reportConditions);
     }
@@ -112,7 +112,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     @Override
     public List<Condition> conditions() {
         List<Condition> found = new ArrayList<>();
-        List<Waits.Late> late = Waits.late();
+        List<StallMonitor.Stall> late = StallMonitor.late();
         running.ifPresent(started -> {
             started.disks().stall().ifPresent(found::add);
             found.addAll(started.checks().conditions());
@@ -124,7 +124,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         return found;
     }
 
-    private Condition conditionOf(Waits.Late late) {
+    private Condition conditionOf(StallMonitor.Stall late) {
         if (late.longest().compareTo(FATAL_STALL) > 0
                 && !List.of("membership", "checks").contains(late.worker())) {
             broken.accept("%s: %s has taken %s".formatted(late.worker(), late.what(), late.longest()));
@@ -146,7 +146,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                 Condition.critical(
                         Kind.DAEMON,
                         "in its daemon, %s takes more than %d s (%s)".formatted(late.what(), seconds, late.worker()),
-                        Cure.CHECK_LOAD.text());
+                        Remedy.CHECK_LOAD.text());
         };
         return found.withSubject(late.worker()).withSince(late.since());
     }
@@ -160,7 +160,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     @Override
     public void managerStarted(ManagerRole role) {
         var leader = new LeaderHealth(role, this::conditions);
-        role.respondBy(request -> HealthQuestion.respond(request, leader::reply));
+        role.respondBy(request -> HealthRequest.respond(request, leader::reply));
         Runnable follow = () -> {
             leader.followReceivers();
             role.view().userAuthority().ifPresent(_ -> usersChanged.run());
@@ -171,11 +171,11 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public Diagnosis diagnose(boolean isFresh) throws IOException, InterruptedException {
-        Running started = running.orElseThrow();
+        Monitors started = running.orElseThrow();
         if (isFresh) {
             started.checks().awaitLook();
         }
-        Standing _ = started.node().standing();
+        SwarmStanding _ = started.node().standing();
         var self = new Problem.Subject("node", started.node().membership().nodeId(), NodeDescription.hostname());
         Optional<ManagerRole> asked = voter(started.node());
         Optional<List<Problem>> ofSwarm = asked.isEmpty() ? Optional.empty() : ofSwarm(asked.get());
@@ -205,9 +205,9 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private static Optional<List<Problem>> ofSwarm(ManagerRole role) throws InterruptedException {
         for (Deadline end = Deadline.after(LEADER_TIMEOUT); !end.isOver(); Thread.sleep(100)) {
             try {
-                return new HealthQuestion.ListProblems()
+                return new HealthRequest.ListProblems()
                         .askOf(request -> role.askLeader(request, end.left()))
-                        .map(HealthQuestion.Reply::problems);
+                        .map(HealthRequest.Reply::problems);
             } catch (IOException lost) {
                 LOG.log(DEBUG, () -> "the leader did not list the problems reason=" + lost.getMessage());
             }
@@ -250,7 +250,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     private static Condition lostLeader(ManagerRole role) {
         View view = role.view();
-        Map<String, Candidacy.Response> managers = new ConcurrentSkipListMap<>();
+        Map<String, Candidacy.ProbeResult> managers = new ConcurrentSkipListMap<>();
 
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Member member : role.consensus().members()) {
@@ -273,23 +273,23 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public byte[] scaling(Id<Service> service) throws IOException, InterruptedException {
-        return askLeader(new HealthQuestion.ShowScaling(service), LEADER_TIMEOUT)
+        return askLeader(new HealthRequest.ShowScaling(service), LEADER_TIMEOUT)
                 .scaling()
                 .getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
     public List<TrafficStatus> traffic(String service) throws IOException, InterruptedException {
-        return askLeader(new HealthQuestion.ShowTraffic(service), LEADER_TIMEOUT)
+        return askLeader(new HealthRequest.ShowTraffic(service), LEADER_TIMEOUT)
                 .traffic();
     }
 
-    private HealthQuestion.Reply askLeader(HealthQuestion question, Duration timeout)
+    private HealthRequest.Reply askLeader(HealthRequest question, Duration timeout)
             throws IOException, InterruptedException {
         SwarmNode node = running.orElseThrow().node();
         View _ = node.view();
         Optional<ManagerRole> role = node.manager();
-        Optional<HealthQuestion.Reply> given = role.isEmpty()
+        Optional<HealthRequest.Reply> given = role.isEmpty()
                 ? Optional.empty()
                 : question.askOf(request -> role.get().askLeader(request, timeout));
         return given.orElseThrow(() -> new HttpRefusal(503, Responses.NO_LEADER.why()));
@@ -297,7 +297,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public void testAlert(String receiver) throws IOException, InterruptedException {
-        String error = askLeader(new HealthQuestion.TestReceiver(receiver), TEST_TIMEOUT)
+        String error = askLeader(new HealthRequest.TestReceiver(receiver), TEST_TIMEOUT)
                 .error();
         if (!error.isEmpty()) {
             throw new HttpRefusal(502, error);

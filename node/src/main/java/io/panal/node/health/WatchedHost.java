@@ -4,12 +4,12 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.reserve.HostReserve;
 import io.panal.containers.watch.DiskWatch;
-import io.panal.containers.watch.ProcessorWatch;
+import io.panal.containers.watch.CpuWatch;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.health.Problems;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.core.text.Durations;
 import io.panal.kernel.system.CgroupShares;
 import io.panal.kernel.time.Deadline;
@@ -35,7 +35,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
     private static final Duration PAUSE = Duration.ofMinutes(1);
 
     Map<Kind, HostChecks.Check> checks(
-            SwarmNode node, Supplier<Surroundings> around, DiskWatch disks, ProcessorWatch processors) {
+            SwarmNode node, Supplier<Surroundings> around, DiskWatch disks, CpuWatch processors) {
         var reserve = new HostReserve(
                 new CgroupShares(), options.directories().controlGroup(), options.reservedMemoryBytes(), this::tenants);
         Map<Kind, HostChecks.Check> checks = new LinkedHashMap<>();
@@ -67,7 +67,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         checks.put(
                 Kind.PORTS,
                 () -> node.portProblem()
-                        .map(reason -> List.of(Condition.warning(Kind.PORTS, reason, Cure.RESTART_DAEMON.text())))
+                        .map(reason -> List.of(Condition.warning(Kind.PORTS, reason, Remedy.RESTART_DAEMON.text())))
                         .orElse(List.of()));
         checks.put(
                 Kind.NETWORKS,
@@ -95,14 +95,14 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 .filter(name ->
                         known.computeIfAbsent(name, _ -> Deadline.after(PAUSE)).isOver())
                 .map(name -> Condition.warning(
-                                Kind.RUNTIME, "task %s is paused".formatted(name), Cure.UNPAUSE.text(name))
+                                Kind.RUNTIME, "task %s is paused".formatted(name), Remedy.UNPAUSE.text(name))
                         .withSubject("paused " + name));
     }
 
-    private List<HostReserve.Tenant> tenants() {
+    private List<HostReserve.RunningContainer> tenants() {
         return containers.list().stream()
                 .filter(container -> container.state().isRunning())
-                .map(container -> new HostReserve.Tenant(
+                .map(container -> new HostReserve.RunningContainer(
                         container.plan().name(),
                         container.isOfTask()
                                 ? container.plan().labels().getOrDefault("com.docker.swarm.service.name", "")
@@ -120,7 +120,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                                 .formatted(
                                         Durations.human(ahead.abs().toSeconds()).toLowerCase(Locale.ROOT),
                                         ahead.isPositive() ? "ahead of" : "behind"),
-                        Cure.SET_CLOCK.text()));
+                        Remedy.SET_CLOCK.text()));
     }
 
     /// A certificate lasts at least an hour, and is renewed after at most four fifths of its time.
@@ -133,7 +133,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 found.add(Condition.warning(
                         Kind.CERTIFICATES,
                         "its certificate expires at %s, and was not renewed".formatted(measures.certificateEnd()),
-                        Cure.SEE_INFO.text()));
+                        Remedy.SEE_INFO.text()));
             }
             node.manager()
                     .filter(role -> role.term() > 0)
@@ -145,7 +145,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
 
     private List<Condition> networks() {
         return dataplane.problems().stream()
-                .map(reason -> Condition.warning(Kind.NETWORKS, reason, Cure.REMOVE_NETWORK_CAUSE.text())
+                .map(reason -> Condition.warning(Kind.NETWORKS, reason, Remedy.REMOVE_NETWORK_CAUSE.text())
                         .withSubject(Integer.toHexString(reason.hashCode())))
                 .toList();
     }
@@ -154,10 +154,10 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         List<Condition> found = new ArrayList<>();
         proxy.problem()
                 .ifPresent(
-                        reason -> found.add(Condition.critical(Kind.ROUTES, reason, Cure.REMOVE_PROXY_CAUSE.text())));
+                        reason -> found.add(Condition.critical(Kind.ROUTES, reason, Remedy.REMOVE_PROXY_CAUSE.text())));
         proxy.closedPorts()
                 .forEach((route, reason) ->
-                        found.add(Condition.warning(Kind.ROUTES, route + ": " + reason, Cure.CORRECT_PORT.text())
+                        found.add(Condition.warning(Kind.ROUTES, route + ": " + reason, Remedy.CORRECT_PORT.text())
                                 .withSubject(route)));
         return found;
     }

@@ -4,7 +4,7 @@ import io.panal.builder.dockerfile.Build;
 import io.panal.core.Hashes;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -43,10 +43,10 @@ public final class BuildCaches {
     }
 
     /// A cache in use; close it to release it.
-    final class Use implements AutoCloseable {
+    final class Handle implements AutoCloseable {
         private final String name;
 
-        private Use(String name) {
+        private Handle(String name) {
             this.name = name;
         }
 
@@ -56,7 +56,7 @@ public final class BuildCaches {
 
         @Override
         public void close() {
-            try (var _ = Held.lock(lock)) {
+            try (var _ = HeldLock.lock(lock)) {
                 users.merge(name, ALONE, (now, _) -> now <= 1 ? 0 : now - 1);
                 users.remove(name, 0);
                 freed.signalAll();
@@ -65,8 +65,8 @@ public final class BuildCaches {
     }
 
     /// Waits until the cache is free for the requested kind of sharing.
-    Use use(Build.Mount.Cache requested) throws IOException, InterruptedException {
-        Use use = new Use(claimed(Hashes.hex(requested.id()), requested.sharing()));
+    Handle use(Build.Mount.Cache requested) throws IOException, InterruptedException {
+        Handle use = new Handle(claimed(Hashes.hex(requested.id()), requested.sharing()));
         try {
             if (!Files.exists(use.files())) {
                 make(requested, use.files());
@@ -80,7 +80,7 @@ public final class BuildCaches {
     }
 
     private String claimed(String name, Build.Sharing sharing) throws InterruptedException {
-        try (var _ = Held.lockInterruptibly(lock)) {
+        try (var _ = HeldLock.lockInterruptibly(lock)) {
             String claimed = name;
             if (sharing == Build.Sharing.PRIVATE) {
                 for (int i = 1; users.containsKey(claimed); i++) {
@@ -106,7 +106,7 @@ public final class BuildCaches {
             Files.setAttribute(begun, "unix:mode", requested.access().mode());
             if (!Files.exists(place)) {
                 // Of several builds that share a new cache, the first one fills it.
-                try (var _ = Held.lock(lock)) {
+                try (var _ = HeldLock.lock(lock)) {
                     if (!Files.exists(place)) {
                         Files.move(begun, place, StandardCopyOption.ATOMIC_MOVE);
                     }
@@ -135,7 +135,7 @@ public final class BuildCaches {
     /// @return false if a build uses the cache, or it is gone
     public boolean remove(String name) throws IOException {
         Path gone = root.resolve(NEW + UUID.randomUUID());
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             if (users.containsKey(name) || !Files.exists(root.resolve(name))) {
                 return false;
             }

@@ -20,7 +20,7 @@ import java.util.Map;
 public final class BuildMounts implements AutoCloseable {
     private final Path secrets;
     private final List<MountPlan> plans = new ArrayList<>();
-    private final Map<String, BuildCaches.Use> caches = new HashMap<>();
+    private final Map<String, BuildCaches.Handle> caches = new HashMap<>();
 
     /// Waits for caches that other builds use exclusively.
     static BuildMounts of(List<Build.Mount> requested, BuildCaches caches, Path secrets)
@@ -68,9 +68,9 @@ public final class BuildMounts implements AutoCloseable {
         return switch (requested) {
             case Build.Mount.Files(Path source, String target, boolean readOnly) ->
                 new MountPlan.Bind(source.toString(), target, readOnly, "");
-            case Build.Mount.Memory(String target, long sizeBytes) -> new MountPlan.Memory(target, sizeBytes, 0);
+            case Build.Mount.Tmpfs(String target, long sizeBytes) -> new MountPlan.Memory(target, sizeBytes, 0);
             case Build.Mount.Cache cache -> {
-                BuildCaches.Use use = caches.get(cache.id());
+                BuildCaches.Handle use = caches.get(cache.id());
                 if (use == null) {
                     throw new IllegalStateException("not taken: " + cache.id());
                 }
@@ -101,7 +101,7 @@ public final class BuildMounts implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        caches.values().forEach(BuildCaches.Use::close);
+        caches.values().forEach(BuildCaches.Handle::close);
         remove(secrets);
     }
 

@@ -10,8 +10,8 @@ import java.util.Optional;
 /// The networks that exist without anybody having created them.
 public final class BuiltInNetworks {
     public static final String GATEWAY = "docker_gwbridge";
-    private static final List<Own> ALL =
-            List.of(new Own(GATEWAY, "bridge"), new Own("host", "host"), new Own("none", "null"));
+    private static final List<BuiltInNetwork> ALL =
+            List.of(new BuiltInNetwork(GATEWAY, "bridge"), new BuiltInNetwork("host", "host"), new BuiltInNetwork("none", "null"));
 
     private final LocalNetworks local;
 
@@ -20,7 +20,7 @@ public final class BuiltInNetworks {
     }
 
     /// One of these networks, other than the default bridge.
-    public record Own(String name, String driver) {
+    public record BuiltInNetwork(String name, String driver) {
         public String id() {
             return NetworkIds.derived(name);
         }
@@ -32,14 +32,14 @@ public final class BuiltInNetworks {
 
     /// Returns the networks that exist now: the tasks' bridge to the outside exists only after a task has needed
     /// it.
-    public List<Own> all() throws IOException {
+    public List<BuiltInNetwork> all() throws IOException {
         boolean isMade = local.gatewayAddress().isPresent();
         return ALL.stream()
                 .filter(network -> isMade || !network.name().equals(GATEWAY))
                 .toList();
     }
 
-    public Optional<Own> called(String text) throws IOException {
+    public Optional<BuiltInNetwork> called(String text) throws IOException {
         return all().stream().filter(network -> network.isCalled(text)).findFirst();
     }
 
@@ -52,7 +52,7 @@ public final class BuiltInNetworks {
                 ? Optional.of(LocalNetwork.DEFAULT)
                 : ALL.stream()
                         .filter(network -> network.isCalled(text))
-                        .map(Own::name)
+                        .map(BuiltInNetwork::name)
                         .findFirst();
     }
 }

@@ -12,20 +12,20 @@ import java.util.Map;
 
 /// Remembers the networks for which a connect event was published, to publish the matching disconnect events.
 ///
-/// Used only by [ContainerWatch], on the thread of the containers' listener.
+/// Used only by [ContainerEventPublisher], on the thread of the containers' listener.
 public final class ConnectEvents {
     private final EventFeed feed;
     /// Networks by container id and network id.
-    private final Map<String, Map<String, Joined>> joined = new HashMap<>();
+    private final Map<String, Map<String, ConnectedNetwork>> joined = new HashMap<>();
 
     /// @param type bridge or overlay
-    public record Joined(String id, String name, String type) {}
+    public record ConnectedNetwork(String id, String name, String type) {}
 
     ConnectEvents(EventFeed feed) {
         this.feed = feed;
     }
 
-    static EngineEvent event(Joined network, String action, String container, Instant at) {
+    static EngineEvent event(ConnectedNetwork network, String action, String container, Instant at) {
         var details = Map.of("container", container, "name", network.name(), "type", network.type());
         return new EngineEvent("network", action, network.id(), details, "local", at);
     }
@@ -36,27 +36,27 @@ public final class ConnectEvents {
         ofTask(details).forEach(network -> add(container.id(), network));
         for (EndpointSettings endpoint : details.endpoints()) {
             local.find(endpoint.network())
-                    .ifPresent(network -> add(container.id(), new Joined(network.id(), network.name(), "bridge")));
+                    .ifPresent(network -> add(container.id(), new ConnectedNetwork(network.id(), network.name(), "bridge")));
         }
     }
 
     /// Handles a container's start. For a user's container, connect events were published before.
     void started(Container container, Instant at) {
-        for (Joined network : ofTask(ContainerDetails.of(container))) {
+        for (ConnectedNetwork network : ofTask(ContainerDetails.of(container))) {
             add(container.id(), network);
             feed.publish(event(network, "connect", container.id(), at));
         }
     }
 
-    private static List<Joined> ofTask(ContainerDetails details) {
+    private static List<ConnectedNetwork> ofTask(ContainerDetails details) {
         if (!details.isOfTask() || details.networkMode().equals("host")) {
             return List.of();
         }
-        List<Joined> overlays = details.taskNetworks().stream()
-                .map(network -> new Joined(network.id(), network.name(), "overlay"))
+        List<ConnectedNetwork> overlays = details.taskNetworks().stream()
+                .map(network -> new ConnectedNetwork(network.id(), network.name(), "overlay"))
                 .toList();
         // The default network may not exist yet; its name and id are always the same.
-        var bridge = new Joined(NetworkIds.derived(LocalNetwork.DEFAULT), LocalNetwork.DEFAULT, "bridge");
+        var bridge = new ConnectedNetwork(NetworkIds.derived(LocalNetwork.DEFAULT), LocalNetwork.DEFAULT, "bridge");
         return overlays.isEmpty() ? List.of(bridge) : overlays;
     }
 
@@ -66,7 +66,7 @@ public final class ConnectEvents {
         if (!event.type().equals("network") || container.isEmpty()) {
             return;
         }
-        Joined network = new Joined(
+        ConnectedNetwork network = new ConnectedNetwork(
                 event.id(),
                 event.details().getOrDefault("name", ""),
                 event.details().getOrDefault("type", ""));
@@ -77,13 +77,13 @@ public final class ConnectEvents {
         }
     }
 
-    private void add(String container, Joined network) {
+    private void add(String container, ConnectedNetwork network) {
         joined.computeIfAbsent(container, _ -> new LinkedHashMap<>()).put(network.id(), network);
     }
 
     /// Publishes disconnect events for all networks of a container.
     void ended(String container, Instant at) {
-        Map<String, Joined> left = joined.remove(container);
+        Map<String, ConnectedNetwork> left = joined.remove(container);
         if (left != null) {
             left.values().forEach(network -> feed.publish(event(network, "disconnect", container, at)));
         }

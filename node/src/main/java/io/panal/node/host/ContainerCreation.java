@@ -1,7 +1,7 @@
 package io.panal.node.host;
 
 import io.panal.containers.lifecycle.Containers;
-import io.panal.containers.lifecycle.ControlGroups;
+import io.panal.containers.lifecycle.Cgroups;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerLimits;
 import io.panal.containers.plan.ContainerOrigin;
@@ -132,7 +132,7 @@ public final class ContainerCreation {
         }
         RequestRules.check(body, prepared.owner(), networks.local());
         refuseRuntime(body.hostConfig().namespaces().runtime());
-        ControlGroups.DiskWeights weights = weights(body.hostConfig());
+        Cgroups.DiskWeights weights = weights(body.hostConfig());
         Optional<StoredImage> stored = containers.images().find(prepared.image());
         StoredImage image = stored.isPresent() ? stored.get() : image(prepared.image());
         if (image.configuration().labels().size() > MOST_IMAGE_LABELS) {
@@ -181,15 +181,15 @@ public final class ContainerCreation {
     }
 
     /// Asks the kernel only if the request has weights.
-    private ControlGroups.DiskWeights weights(HostConfig host) throws IOException {
+    private Cgroups.DiskWeights weights(HostConfig host) throws IOException {
         return host.resources().blkioWeight() == 0
                         && host.diskRates().blkioWeightDevice().isEmpty()
-                ? new ControlGroups.DiskWeights(false, false)
+                ? new Cgroups.DiskWeights(false, false)
                 : containers.diskWeights();
     }
 
     /// Networks are stored by name; a missing network is reported only at the start, as dockerd does.
-    private ContainerDetails details(CreateContainer body, Owner owner, ControlGroups.DiskWeights weights)
+    private ContainerDetails details(CreateContainer body, Owner owner, Cgroups.DiskWeights weights)
             throws ContainersException {
         HostConfig.Namespaces spaces = body.hostConfig().namespaces();
         HostConfig host = body.hostConfig()
@@ -244,13 +244,13 @@ public final class ContainerCreation {
     }
 
     /// Facts about the container that its log may contain.
-    private static LogDriverOptions.Subject subject(Prepared prepared, ContainerDetails details, StoredImage image) {
+    private static LogDriverOptions.ContainerMetadata subject(Prepared prepared, ContainerDetails details, StoredImage image) {
         Map<String, String> labels = new TreeMap<>(image.configuration().labels());
         labels.putAll(details.config().labels());
         List<String> environment =
                 new ArrayList<>(image.configuration().process().environment());
         environment.addAll(details.config().command().env());
-        return new LogDriverOptions.Subject(
+        return new LogDriverOptions.ContainerMetadata(
                 prepared.id(),
                 prepared.name(),
                 details.config().image(),

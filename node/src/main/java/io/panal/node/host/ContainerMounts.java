@@ -99,12 +99,12 @@ final class ContainerMounts {
         HostConfig.Files files = details.hostConfig().files();
         boolean hasAnonymous =
                 !details.config().volumes().isEmpty() || !image.volumes().isEmpty();
-        Optional<Volumes.Wish> wish = files.binds().stream()
+        Optional<Volumes.RequestedVolume> wish = files.binds().stream()
                 .filter(bind -> !bind.startsWith("/") || !bind.contains(":"))
                 .map(bind -> bind.split(":", 2)[0])
                 .findFirst()
                 .or(() -> hasAnonymous ? Optional.of("volume") : Optional.empty())
-                .map(name -> new Volumes.Wish(name, files.volumeDriver(), Map.of(), ""))
+                .map(name -> new Volumes.RequestedVolume(name, files.volumeDriver(), Map.of(), ""))
                 .filter(first -> !first.isLocal());
         if (wish.isPresent()) {
             throw ContainersException.missing(wish.get().refusal().orElseThrow());
@@ -170,7 +170,7 @@ final class ContainerMounts {
     }
 
     private MountPlan fresh(String target) throws IOException {
-        Volumes.Volume volume = volumes.ensure(Volumes.Wish.of(Volumes.freshName()), Map.of());
+        Volumes.Volume volume = volumes.ensure(Volumes.RequestedVolume.of(Volumes.freshName()), Map.of());
         anonymous.add(volume);
         return new MountPlan.Volume(volume.data().toString(), target, false, true, Optional.empty(), true);
     }
@@ -182,15 +182,15 @@ final class ContainerMounts {
         return Files.exists(source);
     }
 
-    private static MountPlan.Below below(ContainerSpec.Mount.BindOptions options) throws ContainersException {
+    private static MountPlan.Submounts below(ContainerSpec.Mount.BindOptions options) throws ContainersException {
         if (options.readOnlyForceRecursive() && !KernelVersion.ofHost().hasRecursiveReadOnly()) {
             throw ContainersException.invalid(
                     "ReadOnlyForceRecursive needs Linux 5.12 or later: this kernel would leave submounts writable");
         }
         if (options.nonRecursive()) {
-            return MountPlan.Below.ABSENT;
+            return MountPlan.Submounts.ABSENT;
         }
-        return options.readOnlyNonRecursive() ? MountPlan.Below.WRITABLE : MountPlan.Below.SAME;
+        return options.readOnlyNonRecursive() ? MountPlan.Submounts.WRITABLE : MountPlan.Submounts.SAME;
     }
 
     private MountPlan image(ContainerSpec.Mount mount) throws IOException {
@@ -251,7 +251,7 @@ final class ContainerMounts {
     }
 
     private MountPlan volume(ContainerSpec.Mount mount) throws IOException {
-        var wish = Volumes.Wish.of(mount.source(), mount.volumeOptions());
+        var wish = Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions());
         Map<String, String> labels = mount.volumeOptions()
                 .map(ContainerSpec.Mount.VolumeOptions::labels)
                 .orElse(Map.of());

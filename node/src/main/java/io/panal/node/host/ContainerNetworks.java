@@ -80,7 +80,7 @@ public final class ContainerNetworks {
             LocalNetwork network = local.defaultNetwork();
             var settings = new EndpointSettings(network.name(), EndpointConfig.USUAL);
             var _ = attach(
-                    containerId, new Wishes(hostname, NamesPlan.of(hostname), List.of(), false), List.of(settings));
+                    containerId, new SandboxOptions(hostname, NamesPlan.of(hostname), List.of(), false), List.of(settings));
         }
         return planned(containerId);
     }
@@ -108,7 +108,7 @@ public final class ContainerNetworks {
         NamesPlan names = asked.knowing(
                 Stream.concat(asked.hosts().stream(), linked.stream()).toList());
         boolean disablesIpv6 = container.plan().host().security().disablesIpv6();
-        var wishes = new Wishes(container.plan().name(), names, ports(details), disablesIpv6);
+        var wishes = new SandboxOptions(container.plan().name(), names, ports(details), disablesIpv6);
         Sandbox sandbox = attach(container.id(), wishes, endpoints);
         describe(dataplane.get(), container);
         for (EndpointSettings endpoint : endpoints) {
@@ -152,9 +152,9 @@ public final class ContainerNetworks {
     }
 
     /// What a container asks of all its networks.
-    private record Wishes(String name, NamesPlan names, List<TaskNetwork.HostPort> ports, boolean disablesIpv6) {}
+    private record SandboxOptions(String name, NamesPlan names, List<TaskNetwork.HostPort> ports, boolean disablesIpv6) {}
 
-    private Sandbox attach(String id, Wishes wishes, List<EndpointSettings> endpoints) throws IOException {
+    private Sandbox attach(String id, SandboxOptions wishes, List<EndpointSettings> endpoints) throws IOException {
         NamesPlan wished = wishes.names();
         Dataplane plane = dataplane.orElseThrow();
         int asked = 0;
@@ -261,12 +261,12 @@ public final class ContainerNetworks {
     }
 
     /// A container's network as events show it; empty if the network does not exist here now.
-    public Optional<ConnectEvents.Joined> joined(String text) throws IOException {
+    public Optional<ConnectEvents.ConnectedNetwork> joined(String text) throws IOException {
         return here(text)
-                .map(network -> new ConnectEvents.Joined(network.id(), network.name(), network.driver()))
+                .map(network -> new ConnectEvents.ConnectedNetwork(network.id(), network.name(), network.driver()))
                 .or(() -> attachments
                         .network(text)
-                        .map(overlay -> new ConnectEvents.Joined(overlay.id().value(), overlay.name(), "overlay")));
+                        .map(overlay -> new ConnectEvents.ConnectedNetwork(overlay.id().value(), overlay.name(), "overlay")));
     }
 
     /// Replaces ids of networks of this host by their names.
@@ -321,9 +321,9 @@ public final class ContainerNetworks {
     private List<TaskNetwork.HostPort> ports(ContainerDetails details) throws IOException {
         Optional<LocalNetwork> network = published(details.endpoints());
         if (network.isEmpty()) {
-            return isOfSwarm(details) ? HostPortChoice.ports(details) : List.of();
+            return isOfSwarm(details) ? HostPortAllocator.ports(details) : List.of();
         }
-        return HostPortChoice.ports(details).stream()
+        return HostPortAllocator.ports(details).stream()
                 .map(network.get()::published)
                 .toList();
     }

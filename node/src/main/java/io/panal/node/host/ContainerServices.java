@@ -10,7 +10,7 @@ import java.nio.file.Path;
 public record ContainerServices(
         Containers containers,
         ContainerLookup lookup,
-        ContainerWatch watch,
+        ContainerEventPublisher watch,
         ContainerNetworks networks,
         ContainerVolumes volumes,
         BuildCaches caches,
@@ -18,7 +18,7 @@ public record ContainerServices(
     /// @param watch the listener of `containers`
     /// @param dataRoot the daemon's data directory
     public static ContainerServices of(
-            Containers containers, ContainerWatch watch, ContainerNetworks networks, Volumes volumes, Path dataRoot) {
+            Containers containers, ContainerEventPublisher watch, ContainerNetworks networks, Volumes volumes, Path dataRoot) {
         return new ContainerServices(
                 containers,
                 new ContainerLookup(containers),

@@ -26,10 +26,10 @@ public final class ContainerStarts implements Supervisor {
 
     private final Containers containers;
     private final ContainerNetworks networks;
-    private final ContainerWatch watch;
+    private final ContainerEventPublisher watch;
     private final ContainerVolumes volumes;
     private final DefaultLinks links;
-    private final HostPortChoice ports = new HostPortChoice();
+    private final HostPortAllocator ports = new HostPortAllocator();
 
     public ContainerStarts(ContainerServices host) {
         this.containers = host.containers();
@@ -197,7 +197,7 @@ public final class ContainerStarts implements Supervisor {
     @Override
     public List<Link> links(Container container) throws IOException {
         List<Link> all = new ArrayList<>();
-        for (LinkNames.Linked link : new LinkNames(new ContainerLookup(containers)).of(container)) {
+        for (LinkNames.ResolvedLink link : new LinkNames(new ContainerLookup(containers)).of(container)) {
             Container other = link.other();
             List<String> exposed = ContainerDetails.of(other).config().ports(portsOfImage(other));
             links.address(other)

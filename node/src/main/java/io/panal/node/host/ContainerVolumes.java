@@ -22,10 +22,10 @@ public final class ContainerVolumes {
     private final Volumes volumes;
     private final EventFeed events;
 
-    private volatile Optional<Pins> pins = Optional.empty();
+    private volatile Optional<PinnedVolumeHooks> pins = Optional.empty();
 
     /// The swarm's part in this host's volumes.
-    public interface Pins {
+    public interface PinnedVolumeHooks {
         /// Why a user may not remove a volume; empty if they may.
         Optional<String> refusal(String name) throws IOException;
 
@@ -37,19 +37,19 @@ public final class ContainerVolumes {
     }
 
     /// @param swarm empty while this node is in no swarm
-    public void pinnedBy(Optional<Pins> swarm) {
+    public void pinnedBy(Optional<PinnedVolumeHooks> swarm) {
         pins = swarm;
     }
 
     /// Why a user may not remove a volume that no container uses; empty if they may.
     public Optional<String> refusal(String name) throws IOException {
-        Optional<Pins> swarm = pins;
+        Optional<PinnedVolumeHooks> swarm = pins;
         return swarm.isEmpty() ? Optional.empty() : swarm.get().refusal(name);
     }
 
     /// As [#remove], for a user: the swarm then forgets the volume too.
     public void removeOnPurpose(String name) throws IOException {
-        Optional<Pins> swarm = pins;
+        Optional<PinnedVolumeHooks> swarm = pins;
         if (swarm.isPresent()) {
             swarm.get().removing(name);
         }
@@ -59,7 +59,7 @@ public final class ContainerVolumes {
     private void publish(String action, String name) {
         events.publishVolume(action, name);
         if (!Volumes.isUnnamed(name)) {
-            pins.ifPresent(Pins::changed);
+            pins.ifPresent(PinnedVolumeHooks::changed);
         }
     }
 
@@ -104,7 +104,7 @@ public final class ContainerVolumes {
                     "volume %s is a copy that a move or restore has left: only an administrator's service may mount it"
                             .formatted(mount.source()));
         }
-        var wish = Volumes.Wish.of(mount.source(), mount.volumeOptions());
+        var wish = Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions());
         if (Volumes.isName(mount.source())
                 && !Stacks.of(labels).isEmpty()
                 && wish.isLocal()
@@ -122,7 +122,7 @@ public final class ContainerVolumes {
 
     /// Returns the volume with this name. Creates it and publishes an event if it is missing; an existing volume
     /// keeps its labels.
-    public Volumes.Volume ensure(Volumes.Wish wish, Map<String, String> labels) throws IOException {
+    public Volumes.Volume ensure(Volumes.RequestedVolume wish, Map<String, String> labels) throws IOException {
         Optional<String> reason = wish.refusal();
         if (reason.isPresent()) {
             throw wish.isLocal()

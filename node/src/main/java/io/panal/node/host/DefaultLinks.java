@@ -47,7 +47,7 @@ final class DefaultLinks {
 
     /// @throws ContainersException unless all linked containers run on the default network
     void require(Container container) throws ContainersException {
-        for (LinkNames.Linked link : new LinkNames(lookup).of(container)) {
+        for (LinkNames.ResolvedLink link : new LinkNames(lookup).of(container)) {
             Container other = link.other();
             String name = other.plan().name();
             if (!other.state().isRunning()) {
@@ -64,7 +64,7 @@ final class DefaultLinks {
     /// Returns lines `address name...` in dockerd's format; none for a container that has ended meanwhile.
     List<String> lines(Container container) {
         List<String> lines = new ArrayList<>();
-        for (LinkNames.Linked link : new LinkNames(lookup).of(container)) {
+        for (LinkNames.ResolvedLink link : new LinkNames(lookup).of(container)) {
             Container other = link.other();
             String name = other.plan().name();
             String suffix = link.alias().equals(name) ? "" : " " + name;

@@ -50,7 +50,7 @@ final class IsolationOptions {
         }
     }
 
-    private static Optional<IsolationPlan.Further> further(HostConfig host, SecurityOptions options) {
+    private static Optional<IsolationPlan.ExtraSettings> further(HostConfig host, SecurityOptions options) {
         HostConfig.DiskRates rates = host.diskRates();
         List<IsolationPlan.DiskRate> limits = new ArrayList<>();
         rates.blkioWeightDevice()
@@ -63,8 +63,8 @@ final class IsolationOptions {
         Optional<List<CdiRequest>> devices = HostDevices.ofVendors(host.rights().deviceRequests());
         Optional<String> runtime = Optional.of(host.namespaces().runtime())
                 .filter(name -> !List.of("", Runtimes.RUNC).contains(name));
-        var further = new IsolationPlan.Further(host.annotations(), limits, devices, runtime, options.writableGroups());
-        return Optional.of(further).filter(given -> !given.equals(IsolationPlan.Further.NONE));
+        var further = new IsolationPlan.ExtraSettings(host.annotations(), limits, devices, runtime, options.writableGroups());
+        return Optional.of(further).filter(given -> !given.equals(IsolationPlan.ExtraSettings.NONE));
     }
 
     private static void limit(List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> requested) {
@@ -83,10 +83,10 @@ final class IsolationOptions {
     private static IsolationPlan.Namespaces namespaces(HostConfig.Namespaces requested) throws ContainersException {
         Set<String> ofHost = new TreeSet<>();
         Map<String, String> ofOthers = new TreeMap<>();
-        for (Mode mode : List.of(
-                new Mode("pid", requested.pidMode(), List.of("", "private")),
-                new Mode("ipc", requested.ipcMode(), List.of("", "private", "shareable", "none")),
-                new Mode("uts", requested.utsMode(), List.of("", "private")))) {
+        for (NamespaceMode mode : List.of(
+                new NamespaceMode("pid", requested.pidMode(), List.of("", "private")),
+                new NamespaceMode("ipc", requested.ipcMode(), List.of("", "private", "shareable", "none")),
+                new NamespaceMode("uts", requested.utsMode(), List.of("", "private")))) {
             if (mode.said().equals("host")) {
                 ofHost.add(mode.kind());
             } else if (mode.other().isPresent() && !mode.kind().equals("uts")) {
@@ -107,7 +107,7 @@ final class IsolationOptions {
     /// The mode of a namespace.
     ///
     /// @param privateModes values that mean a new namespace
-    private record Mode(String kind, String said, List<String> privateModes) {
+    private record NamespaceMode(String kind, String said, List<String> privateModes) {
         /// The container whose namespace is to be shared.
         Optional<String> other() {
             return Optional.of(said)

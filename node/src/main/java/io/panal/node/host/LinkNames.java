@@ -38,20 +38,20 @@ public final class LinkNames {
         }
     }
 
-    record Linked(Container other, String alias) {}
+    record ResolvedLink(Container other, String alias) {}
 
     private static String last(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
     /// A link ends when its target is removed.
-    List<Linked> of(Container container) {
+    List<ResolvedLink> of(Container container) {
         return Link.of(ContainerDetails.of(container).hostConfig()).stream()
-                .flatMap(link -> lookup.find(link.target()).map(other -> new Linked(other, link.alias())).stream())
+                .flatMap(link -> lookup.find(link.target()).map(other -> new ResolvedLink(other, link.alias())).stream())
                 .toList();
     }
 
-    static String name(Container container, Linked link) {
+    static String name(Container container, ResolvedLink link) {
         return "/%s/%s".formatted(container.plan().name(), link.alias());
     }
 
@@ -68,7 +68,7 @@ public final class LinkNames {
     public Map<String, List<String>> givenBy(List<Container> containers) {
         Map<String, List<String>> names = new HashMap<>();
         for (Container container : containers) {
-            for (Linked link : of(container)) {
+            for (ResolvedLink link : of(container)) {
                 names.computeIfAbsent(link.other().id(), _ -> new ArrayList<>()).add(name(container, link));
             }
         }
@@ -99,7 +99,7 @@ public final class LinkNames {
                 ? lookup.find(owner(name)).stream()
                         .flatMap(owner -> of(owner).stream())
                         .filter(link -> link.alias().equals(last(name)))
-                        .map(Linked::other)
+                        .map(ResolvedLink::other)
                         .findFirst()
                 : Optional.empty();
         return linked.isPresent() ? linked.get() : lookup.require(name);

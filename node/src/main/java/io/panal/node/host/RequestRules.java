@@ -45,7 +45,7 @@ final class RequestRules {
         for (String pair : host.names().extraHosts()) {
             checkHost(pair);
         }
-        HostPortChoice.check(host.portBindings());
+        HostPortAllocator.check(host.portBindings());
         refuse(
                 host.annotations().containsKey(""),
                 "invalid Annotations: the empty string is not permitted as an annotation key");

@@ -1,6 +1,6 @@
 package io.panal.node.host;
 
-import io.panal.containers.lifecycle.ControlGroups;
+import io.panal.containers.lifecycle.Cgroups;
 import io.panal.containers.lifecycle.Signals;
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.host.ContainerConfig;
@@ -99,7 +99,7 @@ public final class UnsupportedCombinations {
     }
 
     /// Returns dockerd's warnings for disk weights that this host's kernel does not support.
-    static List<String> unweighted(HostConfig host, ControlGroups.DiskWeights there) {
+    static List<String> unweighted(HostConfig host, Cgroups.DiskWeights there) {
         List<String> warnings = new ArrayList<>();
         if (host.resources().blkioWeight() != 0 && !there.whole()) {
             warnings.add(NO_WEIGHT);

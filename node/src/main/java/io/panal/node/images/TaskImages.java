@@ -33,9 +33,9 @@ public final class TaskImages implements ImageSource {
     private final ImageStore store;
     private final SharedImages sharing;
     private final Map<String, ReentrantLock> pulling = new ConcurrentHashMap<>();
-    private final Map<String, Lookup> responses = new ConcurrentHashMap<>();
+    private final Map<String, PullResult> responses = new ConcurrentHashMap<>();
 
-    private record Lookup(Stopwatch age, Optional<String> refusal) {
+    private record PullResult(Stopwatch age, Optional<String> refusal) {
         boolean isFresh() {
             return !age.hasReached(CACHE_VALIDITY);
         }
@@ -123,12 +123,12 @@ public final class TaskImages implements ImageSource {
         ReentrantLock lock = pulling.computeIfAbsent(key, _ -> new ReentrantLock());
         lock.lockInterruptibly();
         try {
-            Lookup response = responses.get(key);
+            PullResult response = responses.get(key);
             if (response == null || !response.isFresh()) {
                 Stopwatch asked = Stopwatch.started();
                 Optional<String> refusal = refusal(name, requested);
                 // A slow failure counts from its end, or each task that has waited for it would wait for its own.
-                response = new Lookup(refusal.isPresent() ? Stopwatch.started() : asked, refusal);
+                response = new PullResult(refusal.isPresent() ? Stopwatch.started() : asked, refusal);
                 responses.put(key, response);
             }
             return response.refusal();

@@ -17,10 +17,10 @@ final class InvitationSecret {
 
     private final String text;
     private final NodeRole role;
-    private final Ticket ticket;
+    private final JoinTicket ticket;
     private final Deadline end;
 
-    InvitationSecret(NodeRole role, Ticket ticket, Duration validity) {
+    InvitationSecret(NodeRole role, JoinTicket ticket, Duration validity) {
         byte[] bytes = new byte[BYTES];
         RANDOM.nextBytes(bytes);
         text = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
@@ -39,7 +39,7 @@ final class InvitationSecret {
     }
 
     /// The ticket at the time of the invitation; hosts never get a later one.
-    Ticket ticket() {
+    JoinTicket ticket() {
         return ticket;
     }
 

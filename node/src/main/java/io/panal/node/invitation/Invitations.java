@@ -6,7 +6,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.network.dataplane.NodeListeners;
 import java.io.Closeable;
@@ -41,8 +41,8 @@ public final class Invitations implements Closeable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    private final OwnPackage ownPackage;
-    private final Ticket.Issuer issuer;
+    private final InstalledPackage ownPackage;
+    private final JoinTicket.Issuer issuer;
     private final NodeListeners firewall;
     private final List<InvitationSecret> secrets = new CopyOnWriteArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
@@ -50,8 +50,8 @@ public final class Invitations implements Closeable {
 
     /// @param packer program that builds the package from the installed files, `setup/package/pack`
     /// @param packages directory for built packages
-    public Invitations(Path packer, Path packages, Ticket.Issuer issuer, NodeListeners firewall) {
-        ownPackage = new OwnPackage(packer, packages);
+    public Invitations(Path packer, Path packages, JoinTicket.Issuer issuer, NodeListeners firewall) {
+        ownPackage = new InstalledPackage(packer, packages);
         this.issuer = issuer;
         this.firewall = firewall;
     }
@@ -65,10 +65,10 @@ public final class Invitations implements Closeable {
 
     /// @throws HttpRefusal if no invitation is possible, with what to do
     public Invitation open(Request request) throws IOException {
-        Ticket ticket = issuer.ticket(request.role());
-        OwnPackage.Build _ = ownPackage.build();
+        JoinTicket ticket = issuer.ticket(request.role());
+        InstalledPackage.Metadata _ = ownPackage.build();
         String host = ticket.manager().substring(0, ticket.manager().lastIndexOf(':'));
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             PinnedListener open = listener(InetAddress.ofLiteral(host.replaceAll("[\\[\\]]", "")), request.port());
             InvitationSecret secret = new InvitationSecret(request.role(), ticket, request.validity());
             secrets.add(secret);
@@ -104,7 +104,7 @@ public final class Invitations implements Closeable {
     private void watch(PinnedListener port) {
         while (listener().equals(Optional.of(port))) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            try (var _ = Held.lock(lock)) {
+            try (var _ = HeldLock.lock(lock)) {
                 secrets.removeIf(this::hasEnded);
                 if (secrets.isEmpty()) {
                     revoke();
@@ -165,8 +165,8 @@ public final class Invitations implements Closeable {
     }
 
     private String script(Exchange exchange, InvitationSecret secret) throws IOException {
-        Ticket ticket = secret.ticket();
-        OwnPackage.Build build = ownPackage.build();
+        JoinTicket ticket = secret.ticket();
+        InstalledPackage.Metadata build = ownPackage.build();
         String host = exchange.header("Host").orElse("");
         LOG.log(
                 INFO,
@@ -187,7 +187,7 @@ public final class Invitations implements Closeable {
     }
 
     private Optional<PinnedListener> listener() {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             return listener;
         }
     }

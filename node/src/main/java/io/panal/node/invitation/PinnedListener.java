@@ -1,6 +1,6 @@
 package io.panal.node.invitation;
 
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
@@ -42,7 +42,7 @@ final class PinnedListener implements Closeable {
     static PinnedListener open(InetAddress advertised, int port, Handler handler) throws IOException {
         KeyPair key = SigningRequest.newKey();
         // Clients check only the key, so the certificate's authority is not kept.
-        X509Certificate certificate = Authority.create(Instant.now())
+        X509Certificate certificate = CertificateAuthority.create(Instant.now())
                 .issue(
                         new SigningRequest(key.getPublic()),
                         new NodeName("invitation", NodeRole.MANAGER, "invitation"),

@@ -14,7 +14,7 @@ import io.panal.images.registry.ContentFiles;
 import io.panal.images.registry.RegistryServer;
 import io.panal.images.registry.Upstream;
 import io.panal.kernel.disk.DurableFile;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.PortOwners;
@@ -44,7 +44,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     private final SharedImages sharing;
     private final Containers containers;
     private final Path directory;
-    /// An empty file that tells the next daemon [Target#exists].
+    /// An empty file that tells the next daemon [DesiredState#exists].
     private final Path marker;
 
     private final int port;
@@ -54,23 +54,23 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     private final ReentrantLock files = new ReentrantLock();
 
     private final Thread worker;
-    private volatile Target target;
+    private volatile DesiredState target;
     private volatile Result result;
     private volatile Optional<RegistryServer> server = Optional.empty();
     private volatile Optional<RegistryPort> clientPort = Optional.empty();
 
     /// @param isHere whether this node keeps the registry's images
     /// @param exists whether the swarm had a registry when a leader last said so, also to an earlier daemon
-    private record Target(Optional<Id<Node>> keeper, boolean isHere, boolean exists) {
-        Target closed() {
-            return new Target(Optional.empty(), false, exists);
+    private record DesiredState(Optional<Id<Node>> keeper, boolean isHere, boolean exists) {
+        DesiredState closed() {
+            return new DesiredState(Optional.empty(), false, exists);
         }
     }
 
     /// The result of applying a target.
     ///
     /// @param problem why clients on this host cannot reach the registry; empty if they can
-    private record Result(Target target, String problem) {}
+    private record Result(DesiredState target, String problem) {}
 
     /// The registry as this node sees it.
     ///
@@ -91,7 +91,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         this.directory = directory;
         this.port = port;
         this.marker = directory.resolveSibling(directory.getFileName() + "-exists");
-        this.target = new Target(Optional.empty(), false, Files.exists(marker));
+        this.target = new DesiredState(Optional.empty(), false, Files.exists(marker));
         this.result = new Result(target, "");
         this.worker = LastingThreads.virtual("registry").start(this::run);
         sharing.setRegistry(this);
@@ -99,16 +99,16 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
 
     @Override
     public void keptBy(Optional<Id<Node>> keeper, boolean isHere) {
-        change(_ -> new Target(keeper, isHere, keeper.isPresent()));
+        change(_ -> new DesiredState(keeper, isHere, keeper.isPresent()));
     }
 
     @Override
     public void suspend() {
-        change(Target::closed);
+        change(DesiredState::closed);
     }
 
-    private void change(UnaryOperator<Target> change) {
-        try (var _ = Held.lock(lock)) {
+    private void change(UnaryOperator<DesiredState> change) {
+        try (var _ = HeldLock.lock(lock)) {
             target = change.apply(target);
             changed.signalAll();
         }
@@ -145,9 +145,9 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     private void run() {
         try {
             while (true) {
-                Target next = next();
+                DesiredState next = next();
                 String problem = apply(next);
-                try (var _ = Held.lock(lock)) {
+                try (var _ = HeldLock.lock(lock)) {
                     result = new Result(next, problem);
                     changed.signalAll();
                 }
@@ -157,8 +157,8 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         }
     }
 
-    private Target next() throws InterruptedException {
-        try (var _ = Held.lockInterruptibly(lock)) {
+    private DesiredState next() throws InterruptedException {
+        try (var _ = HeldLock.lockInterruptibly(lock)) {
             Deadline again = Deadline.after(RETRY_PAUSE);
             while (target.equals(result.target()) && (result.problem().isEmpty() || !again.isOver())) {
                 if (result.problem().isEmpty()) {
@@ -172,7 +172,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     }
 
     /// @return the problem as a sentence for the user; empty if there is none
-    private String apply(Target next) {
+    private String apply(DesiredState next) {
         try {
             if (next.exists() && !Files.exists(marker)) {
                 Files.createFile(marker);
@@ -210,8 +210,8 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     }
 
     private RegistryServer serve() throws IOException {
-        try (var _ = Held.lock(files)) {
-            StoreContent content = new StoreContent(blobs(), new ContentFiles(directory.resolve("blobs")));
+        try (var _ = HeldLock.lock(files)) {
+            ContainerdContent content = new ContainerdContent(blobs(), new ContentFiles(directory.resolve("blobs")));
             return RegistryServer.restricted(loopback(0), directory, content, Upstream.NONE);
         }
     }
@@ -257,7 +257,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     /// @return the matching state, or the present one after the time limit
     public Status await(Predicate<Status> matches, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
-        try (var _ = Held.lockInterruptibly(lock)) {
+        try (var _ = HeldLock.lockInterruptibly(lock)) {
             while (!matches.test(status(result)) && !deadline.isOver()) {
                 boolean _ = changed.await(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
             }
@@ -269,7 +269,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     ///
     /// @return false while the registry is open
     public boolean clear() throws IOException {
-        try (var _ = Held.lock(files)) {
+        try (var _ = HeldLock.lock(files)) {
             if (target.isHere() || server.isPresent()) {
                 return false;
             }

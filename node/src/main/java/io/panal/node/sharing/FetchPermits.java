@@ -1,6 +1,6 @@
 package io.panal.node.sharing;
 
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ final class FetchPermits {
     private record Permit(String node, String piece, Deadline end) {}
 
     void give(String node, String piece) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             open.removeIf(permit -> permit.end().isOver());
             List<Permit> ofNode =
                     open.stream().filter(permit -> permit.node().equals(node)).toList();
@@ -39,7 +39,7 @@ final class FetchPermits {
     /// @return whether there was a permit; it is used up now
     boolean take(String node, String piece, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
-        try (var _ = Held.lockInterruptibly(lock)) {
+        try (var _ = HeldLock.lockInterruptibly(lock)) {
             while (true) {
                 for (Permit permit : open) {
                     if (permit.node().equals(node)

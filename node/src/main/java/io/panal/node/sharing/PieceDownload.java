@@ -2,7 +2,7 @@ package io.panal.node.sharing;
 
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
-import io.panal.core.sharing.LeaderWord;
+import io.panal.core.sharing.LeaderImageMessage;
 import io.panal.kernel.crypto.MutualTls;
 import io.panal.kernel.system.BlockInput;
 import java.io.DataInputStream;
@@ -31,7 +31,7 @@ final class PieceDownload extends BlockInput {
     }
 
     /// @throws IOException if no node, or the wrong one, answers, or if it refuses
-    static PieceDownload open(Identity identity, LeaderWord.Lender lender, SharingProtocol.Question question)
+    static PieceDownload open(Identity identity, LeaderImageMessage.Lender lender, SharingProtocol.Request question)
             throws IOException {
         Socket socket = ask(identity, lender, question);
         try {
@@ -45,10 +45,11 @@ final class PieceDownload extends BlockInput {
 
     /// Opens a connection to the swarm's own registry on its node, or to the sender of a volume.
     ///
-    /// @param purpose [Sharing#REGISTRY], [Sharing#PUSH], or [SharingProtocol#VOLUME] and a request
+    /// @param purpose `ImageDistribution.REGISTRY`, `ImageDistribution.PUSH`, or [SharingProtocol#VOLUME] and a
+    ///     request
     /// @throws IOException if no node, or the wrong one, answers, or if it refuses
-    static Socket connect(Identity identity, LeaderWord.Lender keeper, String purpose) throws IOException {
-        Socket socket = ask(identity, keeper, new SharingProtocol.Question(purpose, 0));
+    static Socket connect(Identity identity, LeaderImageMessage.Lender keeper, String purpose) throws IOException {
+        Socket socket = ask(identity, keeper, new SharingProtocol.Request(purpose, 0));
         try {
             // The source of a volume may wait for its orders first.
             socket.setSoTimeout(purpose.startsWith(SharingProtocol.VOLUME) ? 3 * SILENCE_MILLIS : SILENCE_MILLIS);
@@ -62,7 +63,7 @@ final class PieceDownload extends BlockInput {
         }
     }
 
-    private static Socket ask(Identity identity, LeaderWord.Lender lender, SharingProtocol.Question question)
+    private static Socket ask(Identity identity, LeaderImageMessage.Lender lender, SharingProtocol.Request question)
             throws IOException {
         Socket socket = new Socket();
         try {

@@ -9,7 +9,7 @@ import io.panal.consensus.link.NodeLog;
 import io.panal.containers.store.ImageStore;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.core.sharing.Sharing;
+import io.panal.core.sharing.ImageDistribution;
 import io.panal.images.registry.RegistryServer;
 import io.panal.kernel.crypto.MutualTls;
 import io.panal.kernel.listener.Acceptor;
@@ -43,7 +43,7 @@ final class PieceServer implements AutoCloseable {
 
     private final ImageStore store;
     private final Supplier<Optional<RegistryServer>> registry;
-    private final Supplier<Optional<SharedImages.Volumes>> volumes;
+    private final Supplier<Optional<SharedImages.VolumeProvider>> volumes;
     private final Identity identity;
     private final FetchPermits permits = new FetchPermits();
     private final NodeLog nodeLog = new NodeLog(LOG);
@@ -54,7 +54,7 @@ final class PieceServer implements AutoCloseable {
     private PieceServer(
             ImageStore store,
             Supplier<Optional<RegistryServer>> registry,
-            Supplier<Optional<SharedImages.Volumes>> volumes,
+            Supplier<Optional<SharedImages.VolumeProvider>> volumes,
             Identity identity,
             ServerSocketChannel socket) {
         this.store = store;
@@ -71,7 +71,7 @@ final class PieceServer implements AutoCloseable {
     static PieceServer open(
             ImageStore store,
             Supplier<Optional<RegistryServer>> registry,
-            Supplier<Optional<SharedImages.Volumes>> volumes,
+            Supplier<Optional<SharedImages.VolumeProvider>> volumes,
             Identity identity,
             int port)
             throws IOException {
@@ -123,7 +123,7 @@ final class PieceServer implements AutoCloseable {
     private void respond(Socket socket, NodeName peer, Budget.Share share, AtomicLong taken)
             throws IOException, InterruptedException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-        SharingProtocol.Question question = SharingProtocol.Question.read(new DataInputStream(socket.getInputStream()));
+        SharingProtocol.Request question = SharingProtocol.Request.read(new DataInputStream(socket.getInputStream()));
         if (question.piece().startsWith(SharingProtocol.VOLUME)) {
             taken.set(UNLIMITED);
             sendVolume(
@@ -136,11 +136,11 @@ final class PieceServer implements AutoCloseable {
             return;
         }
         Optional<RegistryServer> here = registry.get();
-        if (!List.of(Sharing.REGISTRY, Sharing.PUSH).contains(question.piece())) {
+        if (!List.of(ImageDistribution.REGISTRY, ImageDistribution.PUSH).contains(question.piece())) {
             sendPiece(question, out, taken, share);
         } else if (here.isEmpty()) {
             SharingProtocol.refuse(out, "this node does not keep the registry");
-        } else if (question.piece().equals(Sharing.PUSH)) {
+        } else if (question.piece().equals(ImageDistribution.PUSH)) {
             permitPush(socket, out, here.get());
         } else {
             taken.set(UNLIMITED);
@@ -151,7 +151,7 @@ final class PieceServer implements AutoCloseable {
     private void sendVolume(Socket client, DataOutputStream out, Id<Node> peer, String request)
             throws IOException, InterruptedException {
         // Without an answer, the other node tries again: this daemon is starting or ending.
-        SharedImages.Volumes keeper =
+        SharedImages.VolumeProvider keeper =
                 volumes.get().orElseThrow(() -> new IOException("this node keeps no volumes now"));
         SharedImages.VolumeResponse response;
         try {
@@ -181,7 +181,7 @@ final class PieceServer implements AutoCloseable {
     }
 
     private void sendPiece(
-            SharingProtocol.Question question, DataOutputStream out, AtomicLong taken, Budget.Share share)
+            SharingProtocol.Request question, DataOutputStream out, AtomicLong taken, Budget.Share share)
             throws IOException {
         Optional<Long> size = store.size(question.piece());
         if (size.isEmpty() || question.offset() < 0 || question.offset() > size.get()) {

@@ -9,15 +9,15 @@ import io.panal.containers.store.ImageStore;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.core.sharing.LeaderWord;
-import io.panal.core.sharing.NodeWord;
-import io.panal.core.sharing.Sharing;
+import io.panal.core.sharing.LeaderImageMessage;
+import io.panal.core.sharing.NodeImageMessage;
+import io.panal.core.sharing.ImageDistribution;
 import io.panal.images.client.OwnRegistry;
 import io.panal.images.client.RegistryException;
 import io.panal.images.reference.Digest;
 import io.panal.images.registry.RegistryServer;
 import io.panal.images.transfer.Origin;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
@@ -54,15 +54,15 @@ public final class SharedImages implements AutoCloseable {
     private long session;
     private long sessions;
     private long requests;
-    private final Map<Long, LeaderWord.Reply> responses = new HashMap<>();
+    private final Map<Long, LeaderImageMessage.Reply> responses = new HashMap<>();
     private final Set<Long> asked = new TreeSet<>();
     private volatile Optional<Registry> registry = Optional.empty();
-    private volatile Optional<Volumes> volumes = Optional.empty();
+    private volatile Optional<VolumeProvider> volumes = Optional.empty();
 
     /// Sends messages to the swarm's leader.
     public interface Leader {
         /// Drops the message if no session is open.
-        void send(NodeWord word);
+        void send(NodeImageMessage word);
     }
 
     /// This host's part of the swarm's own registry.
@@ -82,7 +82,7 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// Decides whether another node gets a volume of this one.
-    public interface Volumes {
+    public interface VolumeProvider {
         /// @throws IOException if it does not, with the reason for the user
         VolumeResponse respond(Id<Node> peer, String request) throws IOException, InterruptedException;
     }
@@ -104,7 +104,7 @@ public final class SharedImages implements AutoCloseable {
     /// Volumes use the port and the certificates that images use.
     ///
     /// @param part empty refuses all requests
-    public void setVolumes(Optional<Volumes> part) {
+    public void setVolumes(Optional<VolumeProvider> part) {
         volumes = part;
     }
 
@@ -112,7 +112,7 @@ public final class SharedImages implements AutoCloseable {
     ///
     /// @throws RefusedException with that node's reason
     public Socket connectToVolume(VolumeOrder.FromNode source, String request) throws IOException {
-        var lender = new LeaderWord.Lender(source.node(), source.address(), source.port());
+        var lender = new LeaderImageMessage.Lender(source.node(), source.address(), source.port());
         return PieceDownload.connect(identity(), lender, SharingProtocol.VOLUME + request);
     }
 
@@ -182,7 +182,7 @@ public final class SharedImages implements AutoCloseable {
         change(() -> {
             session = ++sessions;
             membership.ifPresent(now -> now.leader()
-                    .send(new NodeWord.Lends(now.server().map(PieceServer::port).orElse(0))));
+                    .send(new NodeImageMessage.Lends(now.server().map(PieceServer::port).orElse(0))));
         });
     }
 
@@ -216,19 +216,19 @@ public final class SharedImages implements AutoCloseable {
     }
 
     private void change(Runnable change) {
-        try (var _ = Held.lock(lock)) {
+        try (var _ = HeldLock.lock(lock)) {
             change.run();
             changed.signalAll();
         }
     }
 
     /// Handles a message of the leader; never blocks.
-    public void received(LeaderWord word) {
+    public void received(LeaderImageMessage word) {
         switch (word) {
-            case LeaderWord.Asks(String image) -> {
+            case LeaderImageMessage.Asks(String image) -> {
                 Thread _ = Thread.ofVirtual().name("image-pieces").start(() -> send(has(image)));
             }
-            case LeaderWord.Registry(Optional<Id<Node>> keeper) -> {
+            case LeaderImageMessage.Registry(Optional<Id<Node>> keeper) -> {
                 Optional<String> self =
                         membership.map(now -> now.identity().name().nodeId());
                 registry.ifPresent(part -> part.keptBy(
@@ -237,29 +237,29 @@ public final class SharedImages implements AutoCloseable {
                                 .filter(id -> self.equals(Optional.of(id)))
                                 .isPresent()));
             }
-            case LeaderWord.Reply reply ->
+            case LeaderImageMessage.Reply reply ->
                 change(() -> {
                     if (asked.contains(reply.request())) {
                         responses.put(reply.request(), reply);
                     }
                 });
-            case LeaderWord.Admits admits ->
+            case LeaderImageMessage.Admits admits ->
                 change(() -> membership
                         .flatMap(Membership::server)
                         .ifPresent(server -> server.permit(admits.node().value(), admits.piece())));
         }
     }
 
-    private NodeWord.Has has(String image) {
+    private NodeImageMessage.Has has(String image) {
         try {
-            return new NodeWord.Has(image, store.isEmpty() ? List.of() : StoredPieces.of(store.get(), image));
+            return new NodeImageMessage.Has(image, store.isEmpty() ? List.of() : StoredPieces.of(store.get(), image));
         } catch (IOException unreadable) {
             LOG.log(DEBUG, () -> "could not read the image digest=%s reason=%s".formatted(image, unreadable));
-            return new NodeWord.Has(image, List.of());
+            return new NodeImageMessage.Has(image, List.of());
         }
     }
 
-    void send(NodeWord word) {
+    void send(NodeImageMessage word) {
         change(() -> membership.ifPresent(now -> now.leader().send(word)));
     }
 
@@ -273,21 +273,21 @@ public final class SharedImages implements AutoCloseable {
     /// Asks the leader where to fetch a piece, and waits for a free place.
     ///
     /// @return empty if no leader answers: fetch the piece from the registry without reporting it
-    Optional<LeaderWord.Source> findSource(String image, String piece, List<Id<Node>> without)
+    Optional<LeaderImageMessage.Source> findSource(String image, String piece, List<Id<Node>> without)
             throws InterruptedException {
-        return ask(LeaderWord.Source.class, request -> new NodeWord.Seeks(request, image, piece, without));
+        return ask(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Seeks(request, image, piece, without));
     }
 
     /// Asks the leader which of these images its services need.
     ///
-    /// @param keys the images' keys, as of [NeededImages#key]
+    /// @param keys the images' keys, as of `NeededImages.key`
     /// @return all keys if no leader answers, or if this node is in no swarm
     public Set<String> findNeeded(List<String> keys) throws InterruptedException {
         Set<String> needed = new HashSet<>();
         for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {
             List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE));
-            Optional<LeaderWord.Needs> response =
-                    ask(LeaderWord.Needs.class, request -> new NodeWord.Spares(request, some));
+            Optional<LeaderImageMessage.Needs> response =
+                    ask(LeaderImageMessage.Needs.class, request -> new NodeImageMessage.Spares(request, some));
             if (response.isEmpty()) {
                 return Set.copyOf(keys);
             }
@@ -300,7 +300,7 @@ public final class SharedImages implements AutoCloseable {
     ///
     /// @throws IOException if there is none, with a message for the user
     public Socket connectToRegistry() throws IOException, InterruptedException {
-        return PieceDownload.connect(identity(), keeper(false), Sharing.REGISTRY);
+        return PieceDownload.connect(identity(), keeper(false), ImageDistribution.REGISTRY);
     }
 
     /// Announces a push of this daemon to the swarm's own registry.
@@ -316,13 +316,13 @@ public final class SharedImages implements AutoCloseable {
         if (here.isPresent()) {
             return here.get().permit(push);
         }
-        try (Socket keeper = PieceDownload.connect(identity, keeper(true), Sharing.PUSH)) {
+        try (Socket keeper = PieceDownload.connect(identity, keeper(true), ImageDistribution.PUSH)) {
             return SharingProtocol.announce(keeper, push);
         }
     }
 
-    private LeaderWord.Lender keeper(boolean isPush) throws IOException, InterruptedException {
-        return ask(LeaderWord.Source.class, request -> new NodeWord.Visits(request, isPush))
+    private LeaderImageMessage.Lender keeper(boolean isPush) throws IOException, InterruptedException {
+        return ask(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Visits(request, isPush))
                 .orElseThrow(() -> new IOException("the swarm has no leader to ask"))
                 .lender()
                 .orElseThrow(
@@ -330,9 +330,9 @@ public final class SharedImages implements AutoCloseable {
                                 "the node that keeps the registry is unreachable or no manager: `panal registry` on a manager then opens an empty one"));
     }
 
-    private <T extends LeaderWord.Reply> Optional<T> ask(Class<T> kind, LongFunction<NodeWord> question)
+    private <T extends LeaderImageMessage.Reply> Optional<T> ask(Class<T> kind, LongFunction<NodeImageMessage> question)
             throws InterruptedException {
-        try (var _ = Held.lockInterruptibly(lock)) {
+        try (var _ = HeldLock.lockInterruptibly(lock)) {
             Deadline found = Deadline.after(LEADER_TIMEOUT);
             while (membership.isPresent() && (session > 0 || !found.isOver())) {
                 if (session == 0) {
@@ -340,7 +340,7 @@ public final class SharedImages implements AutoCloseable {
                     continue;
                 }
                 long request = ++requests;
-                Optional<LeaderWord.Reply> response = response(request, question.apply(request), membership.get());
+                Optional<LeaderImageMessage.Reply> response = response(request, question.apply(request), membership.get());
                 if (response.isPresent()) {
                     return response.map(kind::cast);
                 }
@@ -351,7 +351,7 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// @return empty if the session ended first
-    private Optional<LeaderWord.Reply> response(long request, NodeWord question, Membership now)
+    private Optional<LeaderImageMessage.Reply> response(long request, NodeImageMessage question, Membership now)
             throws InterruptedException {
         long current = session;
         asked.add(request);
@@ -362,7 +362,7 @@ public final class SharedImages implements AutoCloseable {
             }
             return Optional.ofNullable(responses.remove(request));
         } catch (InterruptedException stopped) {
-            now.leader().send(new NodeWord.Ends(request));
+            now.leader().send(new NodeImageMessage.Ends(request));
             throw stopped;
         } finally {
             asked.remove(request);
@@ -371,7 +371,7 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// @throws IOException also if this node has left the swarm
-    PieceDownload openPiece(LeaderWord.Lender lender, SharingProtocol.Question question) throws IOException {
+    PieceDownload openPiece(LeaderImageMessage.Lender lender, SharingProtocol.Request question) throws IOException {
         return PieceDownload.open(identity(), lender, question);
     }
 

@@ -4,9 +4,9 @@ import static java.lang.System.Logger.Level.INFO;
 
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.core.sharing.LeaderWord;
-import io.panal.core.sharing.NodeWord;
-import io.panal.images.client.Pauses;
+import io.panal.core.sharing.LeaderImageMessage;
+import io.panal.core.sharing.NodeImageMessage;
+import io.panal.images.client.RetryDelays;
 import io.panal.images.client.RegistryException;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.Manifest;
@@ -39,7 +39,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     private final String image;
     private final Origin registry;
     /// Sources of the pieces that are being fetched, by digest.
-    private final Map<String, LeaderWord.Source> sources = new ConcurrentHashMap<>();
+    private final Map<String, LeaderImageMessage.Source> sources = new ConcurrentHashMap<>();
 
     private final Map<String, Set<Id<Node>>> failed = new ConcurrentHashMap<>();
 
@@ -60,13 +60,13 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         Descriptor unsized = new Descriptor("", digest(selector), 0);
         for (int failures = 1; ; failures++) {
             try {
-                Optional<LeaderWord.Lender> lender = lender(selector);
+                Optional<LeaderImageMessage.Lender> lender = lender(selector);
                 return lender.isPresent() ? borrowed(lender.get(), selector) : registry.manifest(selector);
             } catch (InterruptedIOException stopped) {
                 throw stopped;
             } catch (IOException failure) {
                 Duration pause = again(unsized, failures, failure).orElseThrow(() -> failure);
-                Pauses.sleep(pause);
+                RetryDelays.sleep(pause);
             }
         }
     }
@@ -79,8 +79,8 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         }
     }
 
-    private Manifest borrowed(LeaderWord.Lender lender, String selector) throws IOException {
-        try (InputStream in = sharing.openPiece(lender, new SharingProtocol.Question(selector, 0))) {
+    private Manifest borrowed(LeaderImageMessage.Lender lender, String selector) throws IOException {
+        try (InputStream in = sharing.openPiece(lender, new SharingProtocol.Request(selector, 0))) {
             byte[] bytes = in.readNBytes(Manifest.LARGEST_BYTES + 1);
             Digest requested = digest(selector);
             if (!requested.matches(requested.hasher().digest(bytes))) {
@@ -93,30 +93,30 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     @Override
     public InputStream blob(Descriptor blob, long offset) throws IOException {
         String piece = blob.digest().toString();
-        Optional<LeaderWord.Lender> lender = lender(piece);
+        Optional<LeaderImageMessage.Lender> lender = lender(piece);
         InputStream content = lender.isPresent()
-                ? sharing.openPiece(lender.get(), new SharingProtocol.Question(piece, offset))
+                ? sharing.openPiece(lender.get(), new SharingProtocol.Request(piece, offset))
                 : registry.blob(blob, offset);
-        return new Reported(content, piece);
+        return new ProgressReportingStream(content, piece);
     }
 
-    private Optional<LeaderWord.Lender> lender(String piece) throws InterruptedIOException {
+    private Optional<LeaderImageMessage.Lender> lender(String piece) throws InterruptedIOException {
         try {
             List<Id<Node>> without = List.copyOf(failed.getOrDefault(piece, Set.of()));
-            Optional<LeaderWord.Source> source = sharing.findSource(image, piece, without);
+            Optional<LeaderImageMessage.Source> source = sharing.findSource(image, piece, without);
             source.ifPresent(told -> sources.put(piece, told));
-            return source.flatMap(LeaderWord.Source::lender);
+            return source.flatMap(LeaderImageMessage.Source::lender);
         } catch (InterruptedException _) {
             throw Interrupts.failure("context canceled");
         }
     }
 
     /// Reports from time to time that the transfer continues.
-    private final class Reported extends FilterInputStream {
+    private final class ProgressReportingStream extends FilterInputStream {
         private final String piece;
         private Deadline next = Deadline.after(REPORT_PERIOD);
 
-        Reported(InputStream content, String piece) {
+        ProgressReportingStream(InputStream content, String piece) {
             super(content);
             this.piece = piece;
         }
@@ -124,10 +124,10 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         @Override
         public int read(byte[] into, int start, int length) throws IOException {
             int count = in.read(into, start, length);
-            LeaderWord.Source source = sources.get(piece);
+            LeaderImageMessage.Source source = sources.get(piece);
             if (next.isOver() && source != null) {
                 next = Deadline.after(REPORT_PERIOD);
-                sharing.send(new NodeWord.Goes(source.request()));
+                sharing.send(new NodeImageMessage.Goes(source.request()));
             }
             return count;
         }
@@ -136,13 +136,13 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     @Override
     public void arrived(Descriptor part) {
         String piece = part.digest().toString();
-        sharing.send(new NodeWord.Has(image, List.of(piece)));
+        sharing.send(new NodeImageMessage.Has(image, List.of(piece)));
         boolean _ = ended(piece).isPresent();
     }
 
-    private Optional<LeaderWord.Source> ended(String piece) {
-        Optional<LeaderWord.Source> source = Optional.ofNullable(sources.remove(piece));
-        source.ifPresent(told -> sharing.send(new NodeWord.Ends(told.request())));
+    private Optional<LeaderImageMessage.Source> ended(String piece) {
+        Optional<LeaderImageMessage.Source> source = Optional.ofNullable(sources.remove(piece));
+        source.ifPresent(told -> sharing.send(new NodeImageMessage.Ends(told.request())));
         return source;
     }
 
@@ -152,7 +152,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     public Optional<Duration> again(Descriptor blob, int failures, IOException reason) {
         String piece = blob.digest().toString();
         Optional<Id<Node>> lender =
-                ended(piece).flatMap(LeaderWord.Source::lender).map(LeaderWord.Lender::node);
+                ended(piece).flatMap(LeaderImageMessage.Source::lender).map(LeaderImageMessage.Lender::node);
         if (failures >= ATTEMPTS) {
             return Optional.empty();
         }

@@ -39,9 +39,9 @@ final class SharingProtocol {
     }
 
     /// @param offset the offset of the first byte to send
-    record Question(String piece, long offset) {
-        static Question read(DataInputStream in) throws IOException {
-            return new Question(in.readUTF(), in.readLong());
+    record Request(String piece, long offset) {
+        static Request read(DataInputStream in) throws IOException {
+            return new Request(in.readUTF(), in.readLong());
         }
 
         void write(DataOutputStream out) throws IOException {

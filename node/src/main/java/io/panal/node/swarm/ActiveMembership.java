@@ -6,18 +6,18 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeRole;
-import io.panal.consensus.identity.TlsFacts;
+import io.panal.consensus.identity.TlsInfos;
 import io.panal.consensus.link.ByteStream;
 import io.panal.consensus.link.ManagerLinks;
 import io.panal.consensus.link.NodeKeys;
 import io.panal.consensus.link.NodeSession;
 import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.ConsensusSettings;
-import io.panal.consensus.log.DiskRoom;
+import io.panal.consensus.log.LogDiskSpace;
 import io.panal.consensus.log.Retention;
 import io.panal.core.agent.Upward;
 import io.panal.core.api.ClusterEvents;
-import io.panal.core.member.Next.Step;
+import io.panal.core.member.MembershipAction.Step;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
@@ -26,7 +26,7 @@ import io.panal.core.model.Node;
 import io.panal.http.HttpRefusal;
 import io.panal.network.dataplane.HostAddress;
 import io.panal.network.dataplane.NodeListeners;
-import io.panal.manager.runtime.KeyLock;
+import io.panal.manager.runtime.Autolock;
 import io.panal.manager.runtime.ManagerRole;
 import io.panal.manager.runtime.StreamRelays;
 import io.panal.manager.runtime.SwarmKeys;
@@ -39,8 +39,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The running parts of a node in a swarm. It observes them for [NodeReconciler] and carries out its steps, both on
-/// the thread of [SwarmMembership]. Other threads only read.
+/// The running parts of a node in a swarm. It observes them for `NodeReconciler` and carries out its steps, both
+/// on the thread of [SwarmMembership]. Other threads only read.
 final class ActiveMembership implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ActiveMembership.class.getName());
 
@@ -56,7 +56,7 @@ final class ActiveMembership implements AutoCloseable {
     private final String hostId = NodeDescription.hostId();
     private volatile Details details;
     private volatile Optional<ManagerRole> manager = Optional.empty();
-    private Optional<KeyLock> keyLock = Optional.empty();
+    private Optional<Autolock> keyLock = Optional.empty();
     private Node.Description description;
 
     /// Starts nothing.
@@ -79,7 +79,7 @@ final class ActiveMembership implements AutoCloseable {
     record Saved(Details details, Credentials credentials) {}
 
     NodeFacts facts() throws IOException {
-        LeaderContact.Heard heard = contact.heard();
+        LeaderContact.ContactState heard = contact.heard();
         Optional<HostAddress> address = currentAddress();
         NodeFacts.Address other = address.isPresent() ? NodeFacts.Address.CHANGED : NodeFacts.Address.GONE;
         var disk = new NodeFacts.Disk(
@@ -99,7 +99,7 @@ final class ActiveMembership implements AutoCloseable {
     }
 
     private boolean canWriteLog() {
-        var disk = new DiskRoom(files.log());
+        var disk = new LogDiskSpace(files.log());
         boolean isHalted = manager.flatMap(ManagerRole::halt).isPresent();
         return disk.shortageAfterOne().isEmpty()
                 && !(isHalted && disk.findWriteFailure().isPresent());
@@ -122,7 +122,7 @@ final class ActiveMembership implements AutoCloseable {
             case START_AGENT -> agent.start();
             case FOLLOW_ADDRESS -> followAddress();
             case STORE_SEAT -> store(details.roleChanged(Files.exists(files.log())));
-            case CREATE_LOG -> startManager(new ManagerRole.Beginning.Join(links.introduce(leader(), Duration.ZERO)));
+            case CREATE_LOG -> startManager(new ManagerRole.StartMode.Join(links.introduce(leader(), Duration.ZERO)));
             case OPEN_LOG -> openLog();
             case ASK_FOR_VOTE -> links.join(leader(), manager.orElseThrow().consensus(), Duration.ZERO);
             case CLOSE_LOG -> closeLog();
@@ -179,9 +179,9 @@ final class ActiveMembership implements AutoCloseable {
 
     private void openLog() throws IOException {
         Optional<String> before = manager.flatMap(ManagerRole::halted);
-        keyLock.ifPresent(KeyLock::close);
+        keyLock.ifPresent(Autolock::close);
         manager.ifPresent(ManagerRole::close);
-        ManagerRole role = startManager(new ManagerRole.Beginning.Restart());
+        ManagerRole role = startManager(new ManagerRole.StartMode.Restart());
         Optional<String> halted = role.halted();
         if (halted.isPresent()) {
             throw new HttpRefusal(503, halted.get());
@@ -191,9 +191,9 @@ final class ActiveMembership implements AutoCloseable {
     }
 
     /// With a log that cannot be opened, the role starts halted.
-    ManagerRole startManager(ManagerRole.Beginning beginning) throws IOException {
+    ManagerRole startManager(ManagerRole.StartMode beginning) throws IOException {
         ConsensusSettings settings = settings();
-        var endings = new ManagerRole.Endings(changed, changed, contact::overtaken, host.broken());
+        var endings = new ManagerRole.ExitCallbacks(changed, changed, contact::overtaken, host.broken());
         var role = new ManagerRole(settings, identity, beginning, links, endings);
         Runnable _ = role.state().watch((before, batch, _) -> {
             ClusterEvents.of(before, batch).forEach(host.events()::publish);
@@ -208,7 +208,7 @@ final class ActiveMembership implements AutoCloseable {
                         Optional.of(settings.listen().getPort()));
         manager = Optional.of(role);
         // The keys of a new log are not saved yet.
-        if (!(beginning instanceof ManagerRole.Beginning.Bootstrap)) {
+        if (!(beginning instanceof ManagerRole.StartMode.Bootstrap)) {
             lockKeys();
         }
         return role;
@@ -216,7 +216,7 @@ final class ActiveMembership implements AutoCloseable {
 
     /// Follows the swarm's autolock from now on.
     void lockKeys() {
-        keyLock = manager.map(role -> new KeyLock(role, files.certificates(), identity, keys::exposed));
+        keyLock = manager.map(role -> new Autolock(role, files.certificates(), identity, keys::exposed));
     }
 
     ConsensusSettings settings() throws IOException {
@@ -241,13 +241,13 @@ final class ActiveMembership implements AutoCloseable {
                     .ifPresent(running ->
                             contact.addManagers(running.consensus().addresses().values()));
         }
-        keyLock.ifPresent(KeyLock::close);
+        keyLock.ifPresent(Autolock::close);
         role.ifPresent(ManagerRole::dismiss);
         host.listeners().listens(NodeListeners.Purpose.MANAGER, Optional.empty());
     }
 
     private void keepPreviousLog() throws IOException {
-        LeaderContact.Heard heard = contact.heard();
+        LeaderContact.ContactState heard = contact.heard();
         store(details.roleChanged(false));
         Consensus.putAside(
                 files.log(),
@@ -283,7 +283,7 @@ final class ActiveMembership implements AutoCloseable {
                         manager.isPresent() ? details.advertiseAddress() : "",
                         problem)
                 .withHeapBytes(Runtime.getRuntime().maxMemory());
-        return new Upward.Hello(description.certified(TlsFacts.of(credentials)), details.dataPathAddress(), report);
+        return new Upward.Hello(description.certified(TlsInfos.of(credentials)), details.dataPathAddress(), report);
     }
 
     /// This node dials its own manager at the listen address, because the advertised one may belong to a gateway
@@ -345,7 +345,7 @@ final class ActiveMembership implements AutoCloseable {
         return agent;
     }
 
-    LeaderContact.Heard heard() {
+    LeaderContact.ContactState heard() {
         return contact.heard();
     }
 
@@ -353,7 +353,7 @@ final class ActiveMembership implements AutoCloseable {
     @Override
     public void close() {
         agent.close();
-        keyLock.ifPresent(KeyLock::close);
+        keyLock.ifPresent(Autolock::close);
         manager.ifPresent(ManagerRole::close);
         links.close();
         host.listeners().listens(NodeListeners.Purpose.MANAGER, Optional.empty());

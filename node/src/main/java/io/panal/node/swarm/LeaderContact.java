@@ -21,7 +21,7 @@ final class LeaderContact {
 
     /// @param leader host:port of the last session's manager
     /// @param otherHost the address of a living host with this node's identity
-    record Heard(
+    record ContactState(
             Optional<Membership.Orders> orders,
             Assignments.Trust trust,
             List<String> managers,
@@ -48,12 +48,12 @@ final class LeaderContact {
         this.changed = changed;
     }
 
-    synchronized Heard heard() {
+    synchronized ContactState heard() {
         Session without =
                 seeks.map(end -> end.isOver() ? Session.LOST : Session.SEEKING).orElse(Session.STOPPED);
         Session session = isOpen ? Session.OPEN : without;
         Session shown = otherHost.isPresent() ? Session.REFUSED : session;
-        return new Heard(orders, trust, managers, generation, shown, leader, otherHost);
+        return new ContactState(orders, trust, managers, generation, shown, leader, otherHost);
     }
 
     /// The agent starts, or its session has ended.
@@ -74,7 +74,7 @@ final class LeaderContact {
     }
 
     synchronized void ordered(String by, Assignments given) {
-        Heard before = heard();
+        ContactState before = heard();
         leader = by;
         isOpen = true;
         orders = given.membership();

@@ -1,10 +1,10 @@
 package io.panal.node.swarm;
 
 import io.panal.consensus.identity.NodeRole;
-import io.panal.consensus.log.DiskRoom;
-import io.panal.core.api.Standing;
+import io.panal.consensus.log.LogDiskSpace;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.manager.control.Responses;
-import io.panal.core.member.Next.Wait;
+import io.panal.core.member.MembershipAction.Wait;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Membership;
 import io.panal.manager.runtime.Halt;
@@ -31,7 +31,7 @@ final class MembershipInfo {
                         NodeAddresses.hostOf(details.advertiseAddress()),
                         "locked",
                         false,
-                        new Standing.Locked().refusal().orElseThrow(),
+                        new SwarmStanding.Locked().refusal().orElseThrow(),
                         List.of());
             case State.Unusable(String reason) -> new Swarm.Membership("", "", "error", false, reason, List.of());
             case State.Inside(ActiveMembership active) -> inside(active, membership.status());
@@ -103,7 +103,7 @@ final class MembershipInfo {
                                 rejoin);
             case IDENTITY -> "this host has a new address, and asks the leader whether it is a copy of another";
             case ROOM ->
-                new DiskRoom(files.log()).shortageAfterOne().isPresent()
+                new LogDiskSpace(files.log()).shortageAfterOne().isPresent()
                         ? "the disk of %s is full: the manager continues when 64 MiB are free".formatted(files.log())
                         : "the disk of %s takes no writes: the manager continues when it is repaired"
                                 .formatted(files.log());

@@ -1,6 +1,6 @@
 package io.panal.node.swarm;
 
-import io.panal.consensus.identity.TlsFacts;
+import io.panal.consensus.identity.TlsInfos;
 import io.panal.core.model.Drivers;
 import io.panal.core.model.Node;
 import io.panal.core.model.TaskSpec;
@@ -39,7 +39,7 @@ public final class NodeDescription {
 
     /// The description without the node's certificate.
     static Node.Description of(SwarmNode.Host host) throws IOException {
-        return describe(host.engineVersion(), host.options().get(), TlsFacts.NONE)
+        return describe(host.engineVersion(), host.options().get(), TlsInfos.NONE)
                 .withTransferPort(host.images().port());
     }
 

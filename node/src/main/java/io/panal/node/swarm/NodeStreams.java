@@ -22,7 +22,7 @@ public record NodeStreams(
         VolumeInquiries volumes,
         UsageRecorder usage,
         HttpsProxy proxy)
-        implements WorkerRole.Streams {
+        implements WorkerRole.StreamHandler {
     @Override
     public void opened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
         switch (kind) {

@@ -2,7 +2,7 @@ package io.panal.node.swarm;
 
 import io.panal.core.api.InitSettings;
 import io.panal.core.api.KeyMaker;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.health.Observation;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
@@ -12,7 +12,7 @@ import io.panal.core.model.Node;
 import io.panal.core.store.View;
 import io.panal.http.access.Gate;
 import io.panal.kernel.time.Histogram;
-import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.VolumeCarrier;
 import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
 import java.time.Instant;
@@ -28,7 +28,7 @@ public interface Swarm extends  Gate.State {
     KeyMaker keys();
 
     /// Whether this node is in a swarm, and as what.
-    Standing standing();
+    SwarmStanding standing();
 
     /// Returns a state that includes every change that was answered before the call. Call it only on a manager.
     @Override
@@ -62,7 +62,7 @@ public interface Swarm extends  Gate.State {
     }
 
     /// Facts for metrics that the state does not contain; empty outside a swarm.
-    default Optional<Measures> measures() {
+    default Optional<Metrics> measures() {
         return Optional.empty();
     }
 
@@ -73,7 +73,7 @@ public interface Swarm extends  Gate.State {
     }
 
     /// Has a node carry a volume, or list Docker's volumes if the request is empty. Only a manager may call this.
-    default Carrier.Response askCarrier(Id<Node> node, Optional<Carrier.Carry> request)
+    default VolumeCarrier.Response askCarrier(Id<Node> node, Optional<VolumeCarrier.Carry> request)
             throws IOException, InterruptedException {
         return askAboutVolume(node, new VolumeInquiries.OfDocker(request)).requireDocker();
     }
@@ -103,7 +103,7 @@ public interface Swarm extends  Gate.State {
     /// @param certificateEnd when this node's certificate expires
     /// @param rootEnd when the swarm's root certificate expires
     /// @param transactions how long it took to commit changes; only on managers, as are the next two
-    record Measures(
+    record Metrics(
             String swarmId,
             Instant certificateEnd,
             Instant rootEnd,

@@ -32,14 +32,14 @@ public final class SwarmEngines implements NodeEngines {
     @Override
     public ByteStream connect(Id<Node> node) throws IOException, InterruptedException {
         return swarm.nodeId().filter(node::equals).isPresent()
-                ? OwnEngineStream.open(localSocket)
+                ? LocalEngineStream.open(localSocket)
                 : swarm.open(node, KIND, new byte[0]);
     }
 
     /// Serves a manager: connects its stream to the socket until the engine closes the connection.
     static void respond(Path socket, ByteStream stream) throws IOException, InterruptedException {
         try (SocketChannel engine = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            var probes = new Probes(stream);
+            var probes = new Keepalives(stream);
             Thread requests =
                     Thread.ofVirtual().name("remote-requests").start(() -> sendRequests(stream, engine, probes));
             ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
@@ -55,7 +55,7 @@ public final class SwarmEngines implements NodeEngines {
         }
     }
 
-    private static void sendRequests(ByteStream stream, SocketChannel engine, Probes probes) {
+    private static void sendRequests(ByteStream stream, SocketChannel engine, Keepalives probes) {
         try {
             boolean isRead = true;
             for (Optional<byte[]> piece = stream.receive(); piece.isPresent(); piece = stream.receive()) {
@@ -74,11 +74,11 @@ public final class SwarmEngines implements NodeEngines {
     }
 
     /// Empty messages to the manager. After its input has ended, only a failed message shows that it has left.
-    private static final class Probes {
+    private static final class Keepalives {
         private final ByteStream stream;
         private boolean isStopped;
 
-        Probes(ByteStream stream) {
+        Keepalives(ByteStream stream) {
             this.stream = stream;
         }
 

@@ -2,21 +2,21 @@ package io.panal.node.swarm;
 
 import static java.lang.System.Logger.Level.INFO;
 
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.log.Consensus;
 import io.panal.core.api.InitSettings;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.member.Intent;
-import io.panal.core.member.Next.Step;
+import io.panal.core.member.MembershipAction.Step;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.http.HttpRefusal;
-import io.panal.manager.runtime.Founding;
+import io.panal.manager.runtime.NewSwarm;
 import io.panal.manager.runtime.Halt;
 import io.panal.manager.runtime.Ids;
 import io.panal.manager.runtime.ManagerRole;
@@ -49,7 +49,7 @@ public final class SwarmInitialization {
     }
 
     /// Waits until a request has made this node the only manager.
-    void lead(SwarmMembership.Beginning request) throws IOException, InterruptedException {
+    void lead(SwarmMembership.RequestStarter request) throws IOException, InterruptedException {
         if (!membership.request(request, REQUEST_TIMEOUT)) {
             throw new HttpRefusal(503, "the swarm is still starting: see docker info");
         }
@@ -59,9 +59,9 @@ public final class SwarmInitialization {
                 TIMEOUT);
     }
 
-    private SwarmMembership.Work begin(Swarm.Init order) throws IOException {
+    private SwarmMembership.BlockingAction begin(Swarm.Init order) throws IOException {
         if (order.forceNewCluster() && membership.state() instanceof SwarmMembership.State.Locked) {
-            throw new HttpRefusal(503, new Standing.Locked().refusal().orElseThrow());
+            throw new HttpRefusal(503, new SwarmStanding.Locked().refusal().orElseThrow());
         }
         membership.refuseIfJoined();
         Details details = Details.asked(
@@ -71,14 +71,14 @@ public final class SwarmInitialization {
                 .admitted(Ids.fresh(), Ids.fresh())
                 .roleChanged(true);
         var name = new NodeName(details.nodeId(), NodeRole.MANAGER, details.clusterId());
-        Founding founding = Founding.of(order.settings(), order.addressing(), name, Authority.create(Instant.now()));
+        NewSwarm founding = NewSwarm.of(order.settings(), order.addressing(), name, CertificateAuthority.create(Instant.now()));
         new SwarmPorts(membership.host())
                 .requireFree(details, Optional.of(order.addressing().dataPathPort()));
         membership.files().putAside();
         membership.intend(new StoredIntent(Intent.INIT));
         return () -> {
             ActiveMembership node = membership.open(details, founding.credentials());
-            ManagerRole manager = leading(node.startManager(new ManagerRole.Beginning.Bootstrap()));
+            ManagerRole manager = leading(node.startManager(new ManagerRole.StartMode.Bootstrap()));
             Node self = self(
                     details,
                     node.greeting("").description(),
@@ -92,7 +92,7 @@ public final class SwarmInitialization {
     }
 
     /// Keeps all acknowledged changes that this node's log holds, or those of the log that it has put aside.
-    private SwarmMembership.Work force(Swarm.Init order) throws IOException {
+    private SwarmMembership.BlockingAction force(Swarm.Init order) throws IOException {
         if (order.settings().namesAuthority()) {
             throw new HttpRefusal(
                     400,
@@ -114,7 +114,7 @@ public final class SwarmInitialization {
         Details details = node.details().readdressed(order.addresses());
         if (node.manager().isEmpty()
                 && !Consensus.bringBack(node.settings(), membership.files().previousLog())) {
-            throw new HttpRefusal(503, new Standing.Worker().refusal().orElseThrow());
+            throw new HttpRefusal(503, new SwarmStanding.Worker().refusal().orElseThrow());
         }
         node.store(details);
         membership.intend(new StoredIntent(Intent.FORCE_NEW, order.settings(), ""));
@@ -164,6 +164,6 @@ public final class SwarmInitialization {
         return Node.admitted(
                         new Id<>(details.nodeId()), Node.Role.MANAGER, NodeAddresses.hostOf(details.advertiseAddress()))
                 .managingAt(details.advertiseAddress())
-                .arrived(new Node.Arrival(description, availability, details.dataPathAddress()));
+                .arrived(new Node.JoinInfo(description, availability, details.dataPathAddress()));
     }
 }

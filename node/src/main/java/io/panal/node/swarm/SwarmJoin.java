@@ -7,11 +7,11 @@ import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.SigningRequest;
 import io.panal.consensus.link.CertificateRequests;
-import io.panal.consensus.link.CertificateRequests.Joined;
+import io.panal.consensus.link.CertificateRequests.CertificateResult;
 import io.panal.core.codec.Codec;
 import io.panal.core.member.Intent;
-import io.panal.core.member.Next;
-import io.panal.core.member.Next.Wait;
+import io.panal.core.member.MembershipAction;
+import io.panal.core.member.MembershipAction.Wait;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Node;
@@ -45,7 +45,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         }
     }
 
-    private SwarmMembership.Work begin() throws IOException, InterruptedException {
+    private SwarmMembership.BlockingAction begin() throws IOException, InterruptedException {
         Optional<ActiveMembership> lost = membership.inside().filter(this::mayReturn);
         if (lost.isPresent()) {
             rejoin(lost.get());
@@ -59,7 +59,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                 order.addresses(), remotes(), membership.host().options().get());
         var ports = new SwarmPorts(membership.host());
         ports.requireFree(asked, Optional.empty());
-        var arrival = new Node.Arrival(
+        var arrival = new Node.JoinInfo(
                 NodeDescription.of(membership.host()).withoutSubnets(),
                 Node.Availability.of(order.availability()),
                 asked.dataPathAddress(),
@@ -88,7 +88,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         boolean isCutOff = node.heard().session() != NodeFacts.Session.OPEN
                 || membership.host().health().conditions().stream()
                         .anyMatch(condition -> condition.kind() == Condition.Kind.PEERS)
-                || List.<Next>of(Wait.TOKEN, Wait.ADDRESS)
+                || List.<MembershipAction>of(Wait.TOKEN, Wait.ADDRESS)
                         .contains(membership.status().next());
         return isCutOff
                 && JoinToken.parse(order.token())
@@ -108,8 +108,8 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                                 membership.host().options().get())
                         .roleChanged(node.details().manager())
                 : node.details().managersChanged(remotes());
-        Joined response = CertificateRequests.rejoin(remote, node.identity().credentials(), token(), ENROL_TIMEOUT);
-        if (response instanceof Joined.Unanswered(String reason, boolean _)) {
+        CertificateResult response = CertificateRequests.rejoin(remote, node.identity().credentials(), token(), ENROL_TIMEOUT);
+        if (response instanceof CertificateResult.TimedOut(String reason, boolean _)) {
             throw new HttpRefusal(
                     503,
                     "%s gave this node no usable certificate: %s. Check the address, and the clocks of both hosts"
@@ -145,19 +145,19 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     }
 
     /// @return empty if the manager has not decided
-    private Optional<Credentials> granted(String address, Joined response) throws HttpRefusal {
+    private Optional<Credentials> granted(String address, CertificateResult response) throws HttpRefusal {
         return switch (response) {
-            case Joined.Admitted(Credentials credentials) -> Optional.of(credentials);
-            case Joined.Refused(String reason) ->
+            case CertificateResult.Admitted(Credentials credentials) -> Optional.of(credentials);
+            case CertificateResult.Refused(String reason) ->
                 throw new HttpRefusal(400, "rpc error: code = InvalidArgument desc = " + reason);
-            case Joined.OtherSwarm _ ->
+            case CertificateResult.OtherSwarm _ ->
                 throw new HttpRefusal(500, "remote CA does not match fingerprint. Expected: " + token().fingerprint());
-            case Joined.OtherProgram _ ->
+            case CertificateResult.OtherProgram _ ->
                 throw new HttpRefusal(
                         400,
                         "%s is not a manager of Panal; probably it is one of Docker. Panal cannot join a Docker swarm, because their nodes speak different protocols: create a swarm of Panal beside it and move the stacks, as \"Migrate from Docker Swarm\" in the manual describes"
                                 .formatted(address));
-            case Joined.Unanswered(String reason, boolean isPortClosed) -> {
+            case CertificateResult.TimedOut(String reason, boolean isPortClosed) -> {
                 LOG.log(INFO, () -> "not admitted yet manager=%s reason=%s".formatted(address, reason));
                 if (isPortClosed) {
                     throw new HttpRefusal(

@@ -4,7 +4,7 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.agent.Upward;
 import io.panal.core.member.Intent;
-import io.panal.core.member.Next.Wait;
+import io.panal.core.member.MembershipAction.Wait;
 import io.panal.http.HttpRefusal;
 import io.panal.manager.runtime.ManagerRole;
 import io.panal.node.swarm.SwarmFiles.StoredIntent;
@@ -55,7 +55,7 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
                 .isPresent();
     }
 
-    private SwarmMembership.Work begin() throws IOException, InterruptedException {
+    private SwarmMembership.BlockingAction begin() throws IOException, InterruptedException {
         Optional<String> objection = switch (membership.state()) {
             case State.Outside _ -> throw new HttpRefusal(503, "This node is not part of a swarm");
             case State.Joining _ -> Optional.empty();

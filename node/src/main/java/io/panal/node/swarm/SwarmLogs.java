@@ -155,7 +155,7 @@ public final class SwarmLogs implements TaskLogs {
         Thread watch = Thread.ofVirtual().name("log-reader").start(() -> awaitBreak(stream, reader));
         try (var memory = MemoryAccount.OF_DAEMON.open(new MemoryOwner("the managers", 100), "the log readers")) {
             memory.awaitSize(READER_BYTES, MEMORY_TIMEOUT);
-            Sender sender = new Sender(stream);
+            BatchingSender sender = new BatchingSender(stream);
             read(containers, requested, sender);
             sender.pause();
         } finally {
@@ -180,11 +180,11 @@ public final class SwarmLogs implements TaskLogs {
     }
 
     /// Collects lines until the log pauses, because a message costs far more than a line.
-    static final class Sender implements LogReceiver {
+    static final class BatchingSender implements LogReceiver {
         private final ByteStream stream;
         private final ByteArrayOutputStream pack = new ByteArrayOutputStream();
 
-        Sender(ByteStream stream) {
+        BatchingSender(ByteStream stream) {
             this.stream = stream;
         }
 

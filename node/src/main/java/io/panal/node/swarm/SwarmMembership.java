@@ -9,17 +9,17 @@ import io.panal.consensus.identity.Credentials;
 import io.panal.core.api.InitSettings;
 import io.panal.core.codec.Codec;
 import io.panal.core.member.Intent;
-import io.panal.core.member.Next;
-import io.panal.core.member.Next.Step;
-import io.panal.core.member.Next.Wait;
+import io.panal.core.member.MembershipAction;
+import io.panal.core.member.MembershipAction.Step;
+import io.panal.core.member.MembershipAction.Wait;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.member.NodeReconciler;
-import io.panal.core.member.StepPauses;
+import io.panal.core.member.StepBackoff;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
-import io.panal.kernel.time.Waits;
+import io.panal.kernel.time.StallMonitor;
 import io.panal.manager.runtime.ChangeSignal;
 import io.panal.node.swarm.MembershipFile.Details;
 import io.panal.node.swarm.SwarmFiles.StoredIntent;
@@ -64,7 +64,7 @@ final class SwarmMembership implements AutoCloseable {
     /// What the actor has last observed and decided.
     ///
     /// @param problem a sentence for a user; empty if nothing holds the node up
-    record Status(Optional<NodeFacts> facts, Next next, String problem) {
+    record Status(Optional<NodeFacts> facts, MembershipAction next, String problem) {
         /// Whether the node has its role and its orders.
         boolean isSettled() {
             return next == Wait.NOTHING && facts.flatMap(NodeFacts::orders).isPresent();
@@ -72,25 +72,25 @@ final class SwarmMembership implements AutoCloseable {
     }
 
     /// Runs on the actor's thread.
-    interface Work {
+    interface BlockingAction {
         void run() throws IOException, InterruptedException;
     }
 
     /// @param entering the work for [Step#ENTER]. It has the request's secrets, which are not stored
     /// @param outcome gets the first failure, or nothing when the intent is fulfilled
-    private record Request(Work entering, BlockingQueue<Optional<IOException>> outcome) {}
+    private record PendingRequest(BlockingAction entering, BlockingQueue<Optional<IOException>> outcome) {}
 
     private final SwarmNode.Host host;
     private final SwarmFiles files;
     private final ScheduledExecutorService actor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("membership").daemon().factory());
     private final Stopwatch uptime = Stopwatch.started();
-    private final StepPauses pauses = new StepPauses();
+    private final StepBackoff pauses = new StepBackoff();
     private final ChangeSignal looked = new ChangeSignal();
     private volatile State state = new State.Outside();
     private volatile Status status = new Status(Optional.empty(), Wait.NOTHING, "");
     private StoredIntent intent = new StoredIntent(Intent.NONE);
-    private Optional<Request> request = Optional.empty();
+    private Optional<PendingRequest> request = Optional.empty();
     private Optional<Future<?>> timer = Optional.empty();
 
     SwarmMembership(SwarmNode.Host host) {
@@ -119,7 +119,7 @@ final class SwarmMembership implements AutoCloseable {
     }
 
     /// Runs work between two steps. It goes on if the caller is interrupted.
-    void call(Work work) throws IOException, InterruptedException {
+    void call(BlockingAction work) throws IOException, InterruptedException {
         try {
             actor.submit(() -> {
                         try {
@@ -141,19 +141,19 @@ final class SwarmMembership implements AutoCloseable {
     }
 
     /// Checks a request and stores its intent; returns the work for [Step#ENTER].
-    interface Beginning {
-        Work begin() throws IOException, InterruptedException;
+    interface RequestStarter {
+        BlockingAction begin() throws IOException, InterruptedException;
     }
 
     /// Begins a request between two steps, and waits until its intent is fulfilled.
     ///
     /// @return false if it goes on in the background
-    boolean request(Beginning beginning, Duration timeout) throws IOException, InterruptedException {
+    boolean request(RequestStarter beginning, Duration timeout) throws IOException, InterruptedException {
         var outcome = new LinkedBlockingQueue<Optional<IOException>>();
         call(() -> {
-            Work entering = beginning.begin();
+            BlockingAction entering = beginning.begin();
             respond(Optional.of(new HttpRefusal(500, "another command has cancelled this one: see docker info")));
-            request = Optional.of(new Request(entering, outcome));
+            request = Optional.of(new PendingRequest(entering, outcome));
         });
         var given = Optional.ofNullable(outcome.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
         if (given.isPresent() && given.get().isPresent()) {
@@ -222,14 +222,14 @@ final class SwarmMembership implements AutoCloseable {
         Optional<ActiveMembership> active = inside();
         Optional<NodeFacts> facts =
                 active.isPresent() ? Optional.of(active.get().facts()) : Optional.empty();
-        Next next = NodeReconciler.next(
+        MembershipAction next = NodeReconciler.next(
                 intent.kind(), facts, pauses.resting(facts.flatMap(NodeFacts::orders), elapsed()), Instant.now());
         if (active.isEmpty()) {
             return new Status(facts, next, "");
         }
         String problem = switch (next) {
             case Step _ -> status.problem();
-            case Next.Retry(Step step) -> pauses.lastingFailure(step, elapsed()).orElse("");
+            case MembershipAction.Retry(Step step) -> pauses.lastingFailure(step, elapsed()).orElse("");
             case Wait wait -> MembershipInfo.problem(wait, active.get(), files);
         };
         // The leader knows these two itself.
@@ -242,7 +242,7 @@ final class SwarmMembership implements AutoCloseable {
     }
 
     private void attempt(Step step) throws IOException, InterruptedException {
-        try (var _ = Waits.begin("membership", "the attempt to " + step.aim(), Duration.ofMinutes(1))) {
+        try (var _ = StallMonitor.begin("membership", "the attempt to " + step.aim(), Duration.ofMinutes(1))) {
             perform(step);
             pauses.succeeded(step, elapsed());
             LOG.log(step == Step.ENTER ? DEBUG : INFO, () -> "membership step=" + step);
@@ -265,7 +265,7 @@ final class SwarmMembership implements AutoCloseable {
 
     private void perform(Step step) throws IOException, InterruptedException {
         switch (step) {
-            case ENTER -> request.map(Request::entering).orElse(this::abandon).run();
+            case ENTER -> request.map(PendingRequest::entering).orElse(this::abandon).run();
             case LEAVE -> leave();
             case STAY_OUT -> {
                 intendAnyway(new StoredIntent(

@@ -19,7 +19,7 @@ public final class SwarmNetworks implements NodeNetworks {
     /// The question to a node.
     ///
     /// @param mending whether the node repairs the differences it finds
-    private record Question(boolean mending) {}
+    private record CheckRequest(boolean mending) {}
 
     /// @param error why the networks could not be compared; empty if they were. A broken stream could not carry
     ///   a reason
@@ -40,7 +40,7 @@ public final class SwarmNetworks implements NodeNetworks {
             String reason = node.status().message();
             throw new IOException("it is down" + (reason.isEmpty() ? "" : ": " + reason));
         }
-        try (ByteStream stream = swarm.open(node.id(), KIND, Codec.BINARY.write(new Question(mending)))) {
+        try (ByteStream stream = swarm.open(node.id(), KIND, Codec.BINARY.write(new CheckRequest(mending)))) {
             Response response = NodeResponses.receive(stream, Response.class);
             if (!response.error().isEmpty()) {
                 throw new IOException(response.error());
@@ -52,7 +52,7 @@ public final class SwarmNetworks implements NodeNetworks {
     /// Serves a manager.
     static void respond(Dataplane dataplane, byte[] request, ByteStream stream)
             throws IOException, InterruptedException {
-        Question question = Codec.BINARY.read(request, Question.class);
+        CheckRequest question = Codec.BINARY.read(request, CheckRequest.class);
         stream.send(Codec.BINARY.write(respond(dataplane, question.mending())));
         stream.end();
     }

@@ -11,12 +11,12 @@ import io.panal.containers.lifecycle.ContainerEvent;
 import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Upward;
 import io.panal.core.api.KeyMaker;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
-import io.panal.core.member.Next;
+import io.panal.core.member.MembershipAction;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -33,7 +33,7 @@ import io.panal.manager.runtime.SwarmKeys;
 import io.panal.node.sharing.SharedImages;
 import io.panal.node.swarm.SwarmMembership.State;
 import io.panal.node.work.TaskDirectories;
-import io.panal.node.work.TaskWork;
+import io.panal.node.work.TaskExecutor;
 import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,8 +78,8 @@ public final class SwarmNode implements Swarm, AutoCloseable {
             Path run,
             String engineVersion,
             Supplier<NodeOptions> options,
-            BiFunction<TaskDirectories, Consumer<AgentEvent>, TaskWork> work,
-            WorkerRole.Streams streams,
+            BiFunction<TaskDirectories, Consumer<AgentEvent>, TaskExecutor> work,
+            WorkerRole.StreamHandler streams,
             SwarmAttachments attachments,
             SharedImages images,
             NodeListeners listeners,
@@ -116,7 +116,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     /// Waits until the log is open and the agent runs.
     private void awaitStart() throws InterruptedException {
         boolean _ = membership.await(
-                status -> !(status.next() instanceof Next.Step) && status.next() != Next.Wait.IDENTITY,
+                status -> !(status.next() instanceof MembershipAction.Step) && status.next() != MembershipAction.Wait.IDENTITY,
                 RESTORE_TIMEOUT);
     }
 
@@ -129,7 +129,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         }));
     }
 
-    private void run(SwarmMembership.Work request) throws IOException {
+    private void run(SwarmMembership.BlockingAction request) throws IOException {
         awaitRestored();
         Interrupts.runOrFail(request::run, "context canceled");
     }
@@ -150,16 +150,16 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     @Override
-    public Standing standing() {
+    public SwarmStanding standing() {
         awaitRestored();
         return switch (membership.state()) {
-            case State.Outside _, State.Joining _ -> new Standing.Outside();
-            case State.Locked _ -> new Standing.Locked();
-            case State.Unusable(String reason) -> new Standing.Unusable(reason);
+            case State.Outside _, State.Joining _ -> new SwarmStanding.Outside();
+            case State.Locked _ -> new SwarmStanding.Locked();
+            case State.Unusable(String reason) -> new SwarmStanding.Unusable(reason);
             case State.Inside(ActiveMembership now) ->
                 now.manager()
-                        .<Standing>map(manager -> new Standing.Manager(now.nodeId(), manager.leader()))
-                        .orElseGet(Standing.Worker::new);
+                        .<SwarmStanding>map(manager -> new SwarmStanding.Manager(now.nodeId(), manager.leader()))
+                        .orElseGet(SwarmStanding.Worker::new);
         };
     }
 
@@ -238,10 +238,10 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     @Override
-    public Optional<Measures> measures() {
+    public Optional<Metrics> measures() {
         return membership.inside().map(now -> {
             Credentials credentials = now.identity().credentials();
-            return new Measures(
+            return new Metrics(
                     now.details().clusterId(),
                     credentials.certificate().getNotAfter().toInstant(),
                     credentials.roots().getFirst().getNotAfter().toInstant(),

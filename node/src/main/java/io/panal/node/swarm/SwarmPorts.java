@@ -94,7 +94,7 @@ final class SwarmPorts {
     /// Whether overlays of an earlier swarm remain, as after the loss of the data root. Their socket cannot be told
     /// from another program's, and the next orders remove them.
     private boolean hasOverlays() throws IOException {
-        Path overlays = Dataplane.Place.overlaysIn(host.run());
+        Path overlays = Dataplane.Environment.overlaysIn(host.run());
         return Files.isDirectory(overlays) && !Directories.isEmpty(overlays);
     }
 }

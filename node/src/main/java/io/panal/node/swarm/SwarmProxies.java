@@ -18,7 +18,7 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
     static final String KIND = "proxy";
     static final String PROBE = "address";
 
-    private record Question(int requests) {}
+    private record ReportRequest(int requests) {}
 
     @Override
     public Optional<String> ownProblem() {
@@ -30,7 +30,7 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
         if (swarm.nodeId().equals(Optional.of(node))) {
             return report(local, requests);
         }
-        try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(new Question(requests)))) {
+        try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(new ReportRequest(requests)))) {
             return NodeResponses.receive(stream, Report.class);
         }
     }
@@ -45,7 +45,7 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
     /// Serves a manager.
     static void respond(HttpsProxy proxy, byte[] request, ByteStream stream) throws IOException, InterruptedException {
         stream.send(Codec.BINARY.write(
-                report(proxy, Codec.BINARY.read(request, Question.class).requests())));
+                report(proxy, Codec.BINARY.read(request, ReportRequest.class).requests())));
         stream.end();
     }
 

@@ -27,7 +27,7 @@ import java.util.Optional;
 /// A node of that swarm keeps its id, and with it its tasks and volumes. Any other host becomes a new node, because it
 /// has none of a former manager's data.
 record SwarmRestoration(SwarmMembership membership, View saved) {
-    SwarmMembership.Work begin(Swarm.Addresses addresses, boolean isForced) throws IOException {
+    SwarmMembership.BlockingAction begin(Swarm.Addresses addresses, boolean isForced) throws IOException {
         Cluster cluster = saved.cluster().orElseThrow();
         Optional<Details> previous = previous(cluster, isForced);
         Details details = previous.isPresent()
@@ -55,7 +55,7 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
         ActiveMembership node = membership.open(details, credentials);
         Node self = SwarmInitialization.self(details, node.greeting("").description(), Node.Availability.ACTIVE);
         try {
-            node.startManager(new ManagerRole.Beginning.Bootstrap(Instant.now().getEpochSecond()))
+            node.startManager(new ManagerRole.StartMode.Bootstrap(Instant.now().getEpochSecond()))
                     .append(continued(self), SwarmInitialization.TIMEOUT);
         } catch (IOException failed) {
             membership.become(new SwarmMembership.State.Outside());

@@ -14,7 +14,7 @@ public record SwarmUsages(SwarmNode swarm, UsageRecorder local) implements NodeU
     static final String KIND = "usage";
 
     @Override
-    public UsageReport ask(Id<Node> node, UsageReport.Question question) throws IOException, InterruptedException {
+    public UsageReport ask(Id<Node> node, UsageReport.Selector question) throws IOException, InterruptedException {
         if (swarm.nodeId().filter(node::equals).isPresent()) {
             return local.report(question);
         }
@@ -29,7 +29,7 @@ public record SwarmUsages(SwarmNode swarm, UsageRecorder local) implements NodeU
     /// Serves a manager.
     static void respond(UsageRecorder recorder, byte[] request, ByteStream stream)
             throws IOException, InterruptedException {
-        stream.send(Codec.BINARY.write(recorder.report(Codec.BINARY.read(request, UsageReport.Question.class))));
+        stream.send(Codec.BINARY.write(recorder.report(Codec.BINARY.read(request, UsageReport.Selector.class))));
         stream.end();
     }
 }

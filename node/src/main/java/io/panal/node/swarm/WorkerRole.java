@@ -20,7 +20,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
-import io.panal.core.sharing.LeaderWord;
+import io.panal.core.sharing.LeaderImageMessage;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.network.local.SwarmAttachments;
 import io.panal.manager.runtime.HealthLink;
@@ -28,7 +28,7 @@ import io.panal.manager.runtime.Ids;
 import io.panal.manager.runtime.ManagerRuntime;
 import io.panal.node.sharing.SharedImages;
 import io.panal.node.work.TaskDirectories;
-import io.panal.node.work.TaskWork;
+import io.panal.node.work.TaskExecutor;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,9 +52,9 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private final SwarmAttachments attachments;
     private final SharedImages images;
     private final Identity identity;
-    private final Streams streams;
+    private final StreamHandler streams;
     private final ActorLoop<AgentEvent, AgentEffect> loop;
-    private final TaskWork work;
+    private final TaskExecutor work;
     private final NodeLink link;
     private final CountDownLatch released = new CountDownLatch(1);
     private final Outbox outgoing = new Outbox(() -> reconnect("the leader does not read this node's messages"));
@@ -79,7 +79,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
 
     /// Answers a stream that a manager opens to this node.
     @FunctionalInterface
-    public interface Streams {
+    public interface StreamHandler {
         void opened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException;
     }
 
@@ -91,7 +91,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             Supplier<List<String>> managers,
             UnaryOperator<String> dialAddress) {}
 
-    WorkerRole(SwarmNode.Host host, Upward.Hello hello, Connection connection, Streams streams) {
+    WorkerRole(SwarmNode.Host host, Upward.Hello hello, Connection connection, StreamHandler streams) {
         this.hello = hello;
         this.said = hello;
         this.health = host.health();
@@ -100,8 +100,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         this.images = host.images();
         this.identity = connection.identity();
         this.streams = streams;
-        ActorLoop.Timekeeping<AgentEvent> timekeeping =
-                new ActorLoop.Timekeeping<>(AgentEvent.Woken::new, AgentEvent.ClockJumped::new);
+        ActorLoop.ClockEvents<AgentEvent> timekeeping =
+                new ActorLoop.ClockEvents<>(AgentEvent.Woken::new, AgentEvent.ClockJumped::new);
         this.loop = new ActorLoop<>("agent", new Agent(), timekeeping, this::perform, host.broken());
         var here = new TaskDirectories(
                 new Id<>(identity.name().nodeId()), () -> greeting().description(), host.run());
@@ -164,7 +164,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
                         .withAddresses(health.addresses())
                         .withHostChecks(work.requirements().results()));
         hello = next;
-        LeaderContact.Heard heard = contact.heard();
+        LeaderContact.ContactState heard = contact.heard();
         if (next.equals(said) || heard.session() != NodeFacts.Session.OPEN || lastWord.isPresent()) {
             return;
         }
@@ -180,7 +180,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         describe(hello);
     }
 
-    public TaskWork work() {
+    public TaskExecutor work() {
         return work;
     }
 
@@ -221,7 +221,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             case Downward.Orders whole -> applyOrders(whole.session(), last.heard(whole), message.length);
             case Downward.Changes news -> applyOrders(news.session(), last.heard(news), message.length);
             case Downward.Hosted hosted -> attachments.answered(hosted);
-            case Downward.OfImages(LeaderWord word) -> images.received(word);
+            case Downward.OfImages(LeaderImageMessage word) -> images.received(word);
             case Downward.Surroundings around -> health.surroundingsChanged(around);
             case Downward.OfLeases(var grant) -> work.fences().granted(grant);
             case Downward.Taken taken -> contact.refused(taken);
@@ -289,7 +289,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
 
     private void perform(AgentEffect effect) {
         switch (effect) {
-            case AgentEffect.Tell(String _, List<Report> reports) -> outgoing.add(new Upward.Reports(reports));
+            case AgentEffect.SendReports(String _, List<Report> reports) -> outgoing.add(new Upward.Reports(reports));
             case AgentEffect.Acknowledge(String _, long generation) -> outgoing.add(new Upward.Connected(generation));
             case AgentEffect.Connect _,
                     AgentEffect.Prepare _,

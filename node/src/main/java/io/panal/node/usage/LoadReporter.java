@@ -47,7 +47,7 @@ public final class LoadReporter implements AutoCloseable {
     private final Semaphore asked = new Semaphore(0);
     private final Stopwatch uptime = Stopwatch.started();
     private final CgroupMeter meter = new CgroupMeter();
-    private volatile Desired desired = new Desired(Set.of(), Map.of(), Duration.ZERO);
+    private volatile MeasurementPlan desired = new MeasurementPlan(Set.of(), Map.of(), Duration.ZERO);
     private volatile Optional<Thread> thread = Optional.empty();
 
     /// The readings, by container.
@@ -55,7 +55,7 @@ public final class LoadReporter implements AutoCloseable {
 
     /// @param counted the services with ready tasks whose requests count
     /// @param targets the cores for each task of those that scale by them, and have a task here
-    private record Desired(Set<Id<Service>> counted, Map<Id<Service>, Double> targets, Duration period) {
+    private record MeasurementPlan(Set<Id<Service>> counted, Map<Id<Service>, Double> targets, Duration period) {
         boolean isNothing() {
             return counted.isEmpty() && targets.isEmpty();
         }
@@ -80,7 +80,7 @@ public final class LoadReporter implements AutoCloseable {
                 .flatMap(overlay -> overlay.services().stream())
                 .filter(service ->
                         service.counted().isPresent() && !service.backends().isEmpty())
-                .map(NetworkOrders.Balanced::id)
+                .map(NetworkOrders.BalancedService::id)
                 .collect(Collectors.toSet());
         Map<Id<Service>, Double> targets = new HashMap<>();
         for (Assignment task : orders.tasks()) {
@@ -90,7 +90,7 @@ public final class LoadReporter implements AutoCloseable {
                     .ifPresent(policy -> targets.put(task.service().id(), policy.target()));
         }
         boolean hasRested = desired.isNothing();
-        desired = new Desired(
+        desired = new MeasurementPlan(
                 counted, targets, LoadReport.period(orders.network().nodes().size()));
         if (hasRested && !desired.isNothing()) {
             asked.release();

@@ -7,8 +7,8 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.store.View;
-import io.panal.kernel.system.Held;
-import io.panal.node.usage.UsageReport.Question;
+import io.panal.kernel.system.HeldLock;
+import io.panal.node.usage.UsageReport.Selector;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,12 +43,12 @@ public final class SwarmUsage {
     private static final int FEW_NODES = 50;
 
     private final NodeUsages usages;
-    private final SequencedMap<Subject, Kept> kept = new LinkedHashMap<>();
+    private final SequencedMap<Subject, CachedResponse> kept = new LinkedHashMap<>();
 
     /// @param node empty for all nodes
-    public record Subject(Optional<Id<Node>> node, Question question) {}
+    public record Subject(Optional<Id<Node>> node, Selector question) {}
 
-    private static final class Kept {
+    private static final class CachedResponse {
         final ReentrantLock turn = new ReentrantLock();
         byte[] json = new byte[0];
         long untilNanos = System.nanoTime();
@@ -60,13 +60,13 @@ public final class SwarmUsage {
 
     /// @return JSON, as docs/reference/dashboard.md describes it
     public byte[] of(View state, Subject subject) throws InterruptedException {
-        Kept response = kept(subject);
-        try (var _ = Held.lockInterruptibly(response.turn)) {
+        CachedResponse response = kept(subject);
+        try (var _ = HeldLock.lockInterruptibly(response.turn)) {
             if (System.nanoTime() - response.untilNanos >= 0) {
                 List<Service> services = services(state, subject.question());
                 List<Node> nodes = nodes(state, subject, services);
                 ObjectNode json = collect(nodes, services, subject.question());
-                if (!subject.question().equals(Question.HOST)) {
+                if (!subject.question().equals(Selector.HOST)) {
                     json.put("CpuLimit", limit(state, services, TaskSpec.Limit::nanoCpus) / 1e9);
                     json.put("MemoryLimit", limit(state, services, TaskSpec.Limit::memoryBytes));
                 }
@@ -80,8 +80,8 @@ public final class SwarmUsage {
         }
     }
 
-    private synchronized Kept kept(Subject subject) {
-        Kept response = kept.computeIfAbsent(subject, _ -> new Kept());
+    private synchronized CachedResponse kept(Subject subject) {
+        CachedResponse response = kept.computeIfAbsent(subject, _ -> new CachedResponse());
         kept.putLast(subject, response);
         if (kept.size() > MOST_KEPT) {
             kept.pollFirstEntry();
@@ -89,7 +89,7 @@ public final class SwarmUsage {
         return response;
     }
 
-    private static List<Service> services(View state, Question question) {
+    private static List<Service> services(View state, Selector question) {
         return state.services().all().stream()
                 .filter(service -> question.includes(
                         service.id().value(), service.spec().labels().getOrDefault("com.docker.stack.namespace", "")))
@@ -100,7 +100,7 @@ public final class SwarmUsage {
         if (subject.node().isPresent()) {
             return state.nodes().find(subject.node().get()).stream().toList();
         }
-        if (subject.question().equals(Question.HOST) || state.nodes().size() <= FEW_NODES) {
+        if (subject.question().equals(Selector.HOST) || state.nodes().size() <= FEW_NODES) {
             return List.copyOf(state.nodes().all());
         }
         return services.stream()
@@ -111,11 +111,11 @@ public final class SwarmUsage {
                 .toList();
     }
 
-    private ObjectNode collect(List<Node> nodes, List<Service> services, Question question)
+    private ObjectNode collect(List<Node> nodes, List<Service> services, Selector question)
             throws InterruptedException {
         Set<String> known =
                 services.stream().map(service -> service.id().value()).collect(Collectors.toSet());
-        var sum = new UsageSum(nodes, known);
+        var sum = new UsageAggregator(nodes, known);
         List<Callable<Object>> questions = new ArrayList<>();
         nodes.forEach(node -> questions.add(Executors.callable(() -> ask(node, question, sum))));
         ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -131,7 +131,7 @@ public final class SwarmUsage {
         }
     }
 
-    private void ask(Node node, Question question, UsageSum sum) {
+    private void ask(Node node, Selector question, UsageAggregator sum) {
         try {
             if (node.isDown()) {
                 sum.lacks(node, "it is down");

@@ -4,7 +4,7 @@ import static io.panal.node.usage.UsageReport.GAP;
 import static io.panal.node.usage.UsageReport.STEPS;
 
 import io.panal.node.usage.UsageReport.Amount;
-import io.panal.node.usage.UsageReport.Question;
+import io.panal.node.usage.UsageReport.Selector;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -71,7 +71,7 @@ final class UsageHistory {
     }
 
     /// @param now the present step, whose measurement may still be under way
-    synchronized UsageReport report(Question question, long now) {
+    synchronized UsageReport report(Selector question, long now) {
         long first = newest == now - 1 ? newest : now;
         List<Ring> rings = new ArrayList<>();
         Map<String, Amount> present = new HashMap<>();
@@ -83,7 +83,7 @@ final class UsageHistory {
                 }
             }
         });
-        List<Ring> asked = question.equals(Question.HOST) ? List.of(host) : rings;
+        List<Ring> asked = question.equals(Selector.HOST) ? List.of(host) : rings;
         List<Long> cpu = new ArrayList<>();
         List<Long> memory = new ArrayList<>();
         for (long step = first; step > first - STEPS; step--) {
@@ -98,7 +98,7 @@ final class UsageHistory {
                 LongStream.range(0, STEPS)
                         .mapToObj(age -> ring[place(first - age)])
                         .toList()));
-        return new UsageReport(cpu, memory, present, question.equals(Question.HOST) ? waits : Map.of());
+        return new UsageReport(cpu, memory, present, question.equals(Selector.HOST) ? waits : Map.of());
     }
 
     private static Amount sum(List<Ring> rings, long step) {

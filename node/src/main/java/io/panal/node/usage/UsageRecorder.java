@@ -47,7 +47,7 @@ public final class UsageRecorder implements AutoCloseable {
         thread.start();
     }
 
-    public UsageReport report(UsageReport.Question question) {
+    public UsageReport report(UsageReport.Selector question) {
         return history.report(question, elapsedNanos() / STEP_NANOS);
     }
 

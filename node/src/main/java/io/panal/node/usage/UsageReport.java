@@ -50,8 +50,8 @@ public record UsageReport(
     /// Whose history is wanted: that of a service, of a stack, or with both empty of the whole host.
     ///
     /// @param service its id
-    public record Question(String service, String stack) {
-        public static final Question HOST = new Question("", "");
+    public record Selector(String service, String stack) {
+        public static final Selector HOST = new Selector("", "");
 
         public boolean includes(String id, String stackName) {
             return (service.isEmpty() || service.equals(id)) && (stack.isEmpty() || stack.equals(stackName));

@@ -35,11 +35,11 @@ final class NetworkPlans {
     private NetworkPlans() {}
 
     static NetworkState state(NetworkOrders orders) {
-        return state(orders, new KnownServices());
+        return state(orders, new TranslatedServiceCache());
     }
 
     /// @param known cache that returns the same objects for unchanged services
-    static NetworkState state(NetworkOrders orders, KnownServices known) {
+    static NetworkState state(NetworkOrders orders, TranslatedServiceCache known) {
         known.begin();
         List<OverlayNetwork> overlays = orders.overlays().stream()
                 .map(overlay -> overlay(overlay, orders.nodeAddress(), known))
@@ -56,7 +56,7 @@ final class NetworkPlans {
                         Collectors.flatMapping(NetworkPlans::targets, Collectors.toSet())));
     }
 
-    private static Stream<HostPortKey> targets(NetworkOrders.Balanced service) {
+    private static Stream<HostPortKey> targets(NetworkOrders.BalancedService service) {
         return Stream.concat(
                         service.ports().stream()
                                 .map(port -> HostPortKey.of(port.protocol().word(), port.targetPort(), "")),
@@ -64,12 +64,12 @@ final class NetworkPlans {
                 .flatMap(Optional::stream);
     }
 
-    private static OverlayNetwork overlay(NetworkOrders.Overlay overlay, String nodeAddress, KnownServices known) {
+    private static OverlayNetwork overlay(NetworkOrders.Overlay overlay, String nodeAddress, TranslatedServiceCache known) {
         List<Cidr> ipv6 = ipv6(overlay);
         List<OverlayNetwork.Published> published = new ArrayList<>();
         List<OverlayNetwork.Service> services =
                 new ArrayList<>(overlay.services().size());
-        for (NetworkOrders.Balanced service : overlay.services()) {
+        for (NetworkOrders.BalancedService service : overlay.services()) {
             services.add(known.of(service, () -> service(service, ipv6)));
             for (PortConfig port : service.ports()) {
                 published.add(new OverlayNetwork.Published(
@@ -115,7 +115,7 @@ final class NetworkPlans {
         return address.contains(":") && InetAddress.ofLiteral(address) instanceof Inet6Address;
     }
 
-    private static OverlayKeys keys(Network.Sealing sealing) {
+    private static OverlayKeys keys(Network.KeyRing sealing) {
         TreeMap<Integer, byte[]> secrets = new TreeMap<>();
         sealing.keys()
                 .forEach(
@@ -131,7 +131,7 @@ final class NetworkPlans {
         return rotated;
     }
 
-    private static OverlayNetwork.Service service(NetworkOrders.Balanced service, List<Cidr> ipv6) {
+    private static OverlayNetwork.Service service(NetworkOrders.BalancedService service, List<Cidr> ipv6) {
         return new OverlayNetwork.Service(
                 service.name(),
                 service.aliases(),
@@ -148,12 +148,12 @@ final class NetworkPlans {
     }
 
     /// Whether a virtual address of IPv6 would lead to none of its tasks.
-    private static boolean lacksIpv6(NetworkOrders.Balanced service) {
+    private static boolean lacksIpv6(NetworkOrders.BalancedService service) {
         return !service.backends().isEmpty() && service.backends().stream().allMatch(NetworkOrders.Backend::lacksIpv6);
     }
 
     /// Publishes the name of a container without a service like a service with one task and no virtual address.
-    private static OverlayNetwork.Service container(NetworkOrders.Named container, List<Cidr> ipv6) {
+    private static OverlayNetwork.Service container(NetworkOrders.NamedAddress container, List<Cidr> ipv6) {
         List<String> names = container.names();
         return new OverlayNetwork.Service(
                 names.getFirst(),

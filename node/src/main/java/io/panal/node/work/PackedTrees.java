@@ -19,19 +19,19 @@ final class PackedTrees {
 
     private PackedTrees() {}
 
-    private record Piece(TarEntry entry, InputStream content) {}
+    private record ArchiveMember(TarEntry entry, InputStream content) {}
 
     /// @param directory must not exist
     /// @return the top of the files, inside the directory
     static Path unpack(PackedFiles files, Path directory) throws IOException {
         Instant now = Instant.now();
-        Piece[] pieces = files.entries().stream()
-                .map(entry -> new Piece(header(entry, now), new ByteArrayInputStream(entry.content())))
-                .toArray(Piece[]::new);
+        ArchiveMember[] pieces = files.entries().stream()
+                .map(entry -> new ArchiveMember(header(entry, now), new ByteArrayInputStream(entry.content())))
+                .toArray(ArchiveMember[]::new);
         FileArchive.loadClasses();
         Files.createDirectory(directory);
         return PrivateRoot.in(directory, List.of(), () -> {
-            for (Piece piece : pieces) {
+            for (ArchiveMember piece : pieces) {
                 FileArchive.unpack(piece.entry(), piece.content(), Path.of("/"), false);
             }
             return directory.resolve(TOP);

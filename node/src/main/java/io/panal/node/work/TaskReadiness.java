@@ -2,7 +2,7 @@ package io.panal.node.work;
 
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.NetworkOrders.Backend;
-import io.panal.core.agent.NetworkOrders.Balanced;
+import io.panal.core.agent.NetworkOrders.BalancedService;
 import io.panal.core.agent.NetworkOrders.Overlay;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
@@ -91,7 +91,7 @@ final class TaskReadiness {
             Id<Task> task, Id<Service> service, NetworkOrders orders, Set<Integer> exposed) {
         List<InetSocketAddress> inside = new ArrayList<>();
         for (Overlay overlay : orders.overlays()) {
-            Optional<Balanced> known = overlay.services().stream()
+            Optional<BalancedService> known = overlay.services().stream()
                     .filter(each -> each.id().equals(service))
                     .findFirst();
             Optional<Backend> other = known.stream()
@@ -120,7 +120,7 @@ final class TaskReadiness {
                 .anyMatch(subnet -> Cidr.of(subnet.subnet()).contains(place.getAddress()));
     }
 
-    private static Set<Integer> published(Balanced service) {
+    private static Set<Integer> published(BalancedService service) {
         Set<Integer> ports = new HashSet<>(service.authPorts());
         service.ports().stream()
                 .filter(port -> port.protocol() == PortConfig.Protocol.TCP)

@@ -16,7 +16,7 @@ import io.panal.kernel.system.SingleUseThread;
 import io.panal.network.task.TrialNetworks;
 import io.panal.node.host.ContainerCreation;
 import io.panal.node.host.ContainerServices;
-import io.panal.volumes.backup.Trials;
+import io.panal.volumes.backup.BackupTrials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,16 +29,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Runs the containers of services as their tasks would run, but in private networks and on data from a backup.
-public record TaskTrials(ContainerServices host, ImageSource images, TaskDirectories here) implements Trials {
+public record TaskTrials(ContainerServices host, ImageSource images, TaskDirectories here) implements BackupTrials {
     /// A database that has just read a dump has much to write.
     private static final Duration GRACE = Duration.ofMinutes(1);
 
     @Override
-    public Running open(List<Assignment> services) {
+    public OpenTrial open(List<Assignment> services) {
         return new Trial(new TrialNetworks(services));
     }
 
-    private final class Trial implements Running {
+    private final class Trial implements OpenTrial {
         private final Instant begin = Instant.now();
         private final List<String> ids = new ArrayList<>();
         private final Set<String> standIns = new TreeSet<>();
@@ -64,7 +64,7 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
                 Path restored = data.get(mount.source());
                 if (restored != null) {
                     var volume = new Volumes.Volume(mount.source(), begin, Map.of(), Map.of(), restored);
-                    mounts.add(Volumes.Wish.of(mount.source(), mount.volumeOptions())
+                    mounts.add(Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions())
                             .mounted(volume, mount));
                 } else if (!mount.source().isEmpty()) {
                     standIns.add(mount.target());

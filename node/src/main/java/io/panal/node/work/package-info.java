@@ -1,5 +1,5 @@
 /// Carries out the agent's effects on this host: prepares, starts, stops and removes tasks. Start at
-/// [TaskWork#perform].
+/// [TaskExecutor#perform].
 ///
 /// **Invariant:** nothing here decides what should run.
 @NullMarked

@@ -35,8 +35,8 @@ class ConfigurationTest {
     @TempDir
     private Path folder;
 
-    private Configuration.Asked asked(String json, Map<String, List<String>> flags) throws IOException {
-        return new Configuration.Asked(flags, Optional.of(Files.writeString(folder.resolve("daemon.json"), json)));
+    private Configuration.CommandLine asked(String json, Map<String, List<String>> flags) throws IOException {
+        return new Configuration.CommandLine(flags, Optional.of(Files.writeString(folder.resolve("daemon.json"), json)));
     }
 
     @Test
@@ -63,7 +63,7 @@ class ConfigurationTest {
             {"storage-driver": "btrfs"}         | storage-driver "btrfs" is not supported
             """)
     void aMistakeIsReportedWithItsFileAndPosition(String json, String told) throws IOException {
-        Configuration.Asked asked = asked(json, Map.of());
+        Configuration.CommandLine asked = asked(json, Map.of());
 
         assertThatThrownBy(asked::read)
                 .isInstanceOf(IOException.class)
@@ -82,7 +82,7 @@ class ConfigurationTest {
     void theDefaultFileMayBeMissing() throws IOException {
         Path missing = folder.resolve("missing.json");
 
-        assertThatThrownBy(new Configuration.Asked(Map.of(), Optional.of(missing))::read)
+        assertThatThrownBy(new Configuration.CommandLine(Map.of(), Optional.of(missing))::read)
                 .hasMessage("unable to configure the daemon with file %s: there is no such file".formatted(missing));
         assertThat(ConfigurationFile.read(missing, false).isEmpty()).isTrue();
         assertThat(asked("", Map.of()).read()).isEqualTo(Configuration.none());

@@ -20,7 +20,7 @@ class ContainerSettingsTest {
 
     private ContainerDefaults read(String json) throws IOException {
         Path file = Files.writeString(folder.resolve("daemon.json"), json);
-        Configuration configuration = new Configuration.Asked(Map.of(), Optional.of(file)).read();
+        Configuration configuration = new Configuration.CommandLine(Map.of(), Optional.of(file)).read();
         return ContainerSettings.defaults(configuration, Path.of("/etc/resolv.conf"));
     }
 

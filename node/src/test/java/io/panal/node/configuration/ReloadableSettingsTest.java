@@ -47,8 +47,8 @@ class ReloadableSettingsTest {
     @TempDir
     private Path folder;
 
-    private Configuration.Asked write(String json) throws IOException {
-        return new Configuration.Asked(Map.of(), Optional.of(Files.writeString(folder.resolve("daemon.json"), json)));
+    private Configuration.CommandLine write(String json) throws IOException {
+        return new Configuration.CommandLine(Map.of(), Optional.of(Files.writeString(folder.resolve("daemon.json"), json)));
     }
 
     @Test
@@ -108,7 +108,7 @@ class ReloadableSettingsTest {
             {"default-ulimits": {"nofile": {"Soft": 2, "Hard": 1}}}     | the soft limit, 2, is above the hard one, 1
             """)
     void anInvalidValueIsRefusedBeforeTheDaemonStarts(String json, String told) throws IOException {
-        Configuration.Asked asked = write(json);
+        Configuration.CommandLine asked = write(json);
 
         assertThatThrownBy(() -> Daemon.check(asked))
                 .isInstanceOf(IOException.class)

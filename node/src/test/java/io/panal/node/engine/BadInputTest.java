@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 
 /// Programs decide by the status and the words of a refusal, so both are Docker's.
 @Timeout(120)
-class BadInputTest extends OnOneEngine {
+class BadInputTest extends SharedEngineFixture {
     private static final Map<String, String> CREATIONS =
             Map.of("create", "@", "host", "`HostConfig`:{@}", "mount", "`HostConfig`:{`Mounts`:[{@}]}");
 

@@ -13,7 +13,7 @@ import io.panal.images.archive.TarWriter;
 import io.panal.kernel.testing.RequiresRoot;
 import io.panal.node.engine.build.ClassicSteps;
 import io.panal.node.engine.formats.JsonBodies;
-import io.panal.node.host.BuildRuns;
+import io.panal.node.host.BuildCommandRunner;
 import io.panal.node.host.ContainerServices;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -48,7 +48,7 @@ class BuildSecretsTest {
                 RUN --mount=type=ssh test -S $SSH_AUTH_SOCK && echo reached
                 RUN ! ls /run/secrets && ! ls /run/buildkit
                 """;
-        var entrusted = new Build.Entrusted() {
+        var entrusted = new Build.SecretProvider() {
             @Override
             public Optional<byte[]> secret(String id) {
                 return id.equals("key") ? Optional.of("hidden".getBytes(UTF_8)) : Optional.empty();
@@ -72,10 +72,10 @@ class BuildSecretsTest {
                 ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(agent));
             ContainerServices parts = host.services;
-            var runs = new BuildRuns(parts, "none", HostRequests.part(JsonBodies.object(), HostConfig.class));
+            var runs = new BuildCommandRunner(parts, "none", HostRequests.part(JsonBodies.object(), HostConfig.class));
             StoredImage image = Builder.run(
                     build(agent),
-                    new Build.Surroundings(
+                    new Build.Environment(
                             host.containers,
                             (_, _) -> host.containers
                                     .images()
@@ -85,7 +85,7 @@ class BuildSecretsTest {
                             directory),
                     new ClassicSteps(told::append, _ -> {}));
             configuration = host.containers.images().source(image);
-            assertThat(BuildRuns.secrets(parts)).isEmptyDirectory();
+            assertThat(BuildCommandRunner.secrets(parts)).isEmptyDirectory();
         }
 
         assertThat(told.toString())

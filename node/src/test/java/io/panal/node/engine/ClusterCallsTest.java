@@ -2,7 +2,7 @@ package io.panal.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
@@ -46,19 +46,19 @@ class ClusterCallsTest {
     private Path directory;
 
     /// A leader that gives one answer to each command, and notes what it was asked.
-    private static class ToldLeader extends NoSwarm {
+    private static class StubLeader extends NoSwarm {
         private final List<String> steps = new CopyOnWriteArrayList<>();
         private final boolean isBusy;
         private final Response response;
 
-        ToldLeader(boolean isBusy, Response response) {
+        StubLeader(boolean isBusy, Response response) {
             this.isBusy = isBusy;
             this.response = response;
         }
 
         @Override
-        public Standing standing() {
-            return new Standing.Manager(SELF, Optional.of(SELF));
+        public SwarmStanding standing() {
+            return new SwarmStanding.Manager(SELF, Optional.of(SELF));
         }
 
         @Override
@@ -91,7 +91,7 @@ class ClusterCallsTest {
             """)
     void aBusyLeaderCreatesWithoutProvingItsLeadFirst(
             boolean isBusy, String path, String network, String outcome, int status, String steps) throws Exception {
-        var leader = new ToldLeader(
+        var leader = new StubLeader(
                 isBusy,
                 switch (outcome) {
                     case "done" -> new Response.Done("id", 1, List.of());
@@ -110,7 +110,7 @@ class ClusterCallsTest {
     @ValueSource(booleans = {true, false})
     void aServiceWhoseGeneratedNameWasTakenMeanwhileGetsAnother(boolean isBusy) throws Exception {
         var isFirst = new AtomicBoolean(true);
-        var leader = new ToldLeader(isBusy, new Response.Done("id", 1, List.of())) {
+        var leader = new StubLeader(isBusy, new Response.Done("id", 1, List.of())) {
             @Override
             public Response submit(Command command) {
                 return isFirst.getAndSet(false) && command instanceof Command.CreateService create
@@ -129,7 +129,7 @@ class ClusterCallsTest {
     @ValueSource(booleans = {true, false})
     void aServicesNameCountsInAnyCaseOfItsField(boolean isBusy) throws Exception {
         List<String> names = new CopyOnWriteArrayList<>();
-        var leader = new ToldLeader(isBusy, new Response.Done("id", 1, List.of())) {
+        var leader = new StubLeader(isBusy, new Response.Done("id", 1, List.of())) {
             @Override
             public Response submit(Command command) {
                 names.add(((Command.CreateService) command).spec().name());
@@ -145,7 +145,7 @@ class ClusterCallsTest {
     /// Otherwise a user could guess a secret's value, and the log would show only successes.
     @Test
     void theAuditLogRecordsAFailedUpdateOfASecretAsFailed() throws Exception {
-        var leader = new ToldLeader(false, new Response.Done("id", 1, List.of())) {
+        var leader = new StubLeader(false, new Response.Done("id", 1, List.of())) {
             @Override
             public Optional<View> copy() {
                 return Optional.of(View.EMPTY);

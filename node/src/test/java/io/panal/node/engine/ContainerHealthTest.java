@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests health checks of users' own containers.
 @Timeout(120)
-class ContainerHealthTest extends OnOneEngine {
+class ContainerHealthTest extends SharedEngineFixture {
     @Test
     void aHealthCheckReportsAContainerAsUnhealthyAndHealthyAgain() throws Exception {
         String check = "cat /tmp/well";

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests the life of containers with the stock docker client, from the start to what remains after the end.
 @Timeout(120)
-class ContainerLifeTest extends OnOneEngine {
+class ContainerLifeTest extends SharedEngineFixture {
     private static final String REFUSED = "{{.State.ExitCode}} {{ne .State.Error \"\"}}";
 
     @Test

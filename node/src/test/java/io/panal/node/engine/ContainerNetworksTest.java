@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests containers' networks and ports with the stock docker client.
 @Timeout(120)
-class ContainerNetworksTest extends OnOneEngine {
+class ContainerNetworksTest extends SharedEngineFixture {
     @Test
     void aNetworksOptionsAreShown() throws Exception {
         StockDocker.Outcome made = host.docker.run(

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests copying files into and out of containers in all states.
 @Timeout(120)
-class CopyTest extends OnOneEngine {
+class CopyTest extends SharedEngineFixture {
     @TempDir
     private Path directory;
 

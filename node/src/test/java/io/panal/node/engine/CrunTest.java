@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Containers on Debian's crun, which may be too old to be the default. CONTRIBUTING.md says how all suites run
 /// on a newer one.
-class CrunTest extends OnOneEngine {
+class CrunTest extends SharedEngineFixture {
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource({"true, 0", "nothing, 127", "/bin/nothing, 127", "/etc/hosts, 126", "/etc, 126"})
     void aCommandThatCannotRunHasDockersExitCode(String command, int code) throws Exception {

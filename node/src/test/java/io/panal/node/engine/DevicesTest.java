@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests CDI devices for containers that the stock docker client runs.
 @Timeout(120)
-class DevicesTest extends OnOneEngine {
+class DevicesTest extends SharedEngineFixture {
     private static Path directory;
 
     @BeforeAll

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// dockerd 28.5's messages for the same client, found by bench/compare.py.
 @Timeout(120)
-class DockerMessagesTest extends OnOneEngine {
+class DockerMessagesTest extends SharedEngineFixture {
     @BeforeAll
     static void aContainerRuns() throws Exception {
         assertThat(host.docker

@@ -29,7 +29,7 @@ import io.panal.node.engine.system.EngineFacts;
 import io.panal.node.health.Diagnosis;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.NetworkHealth;
 import io.panal.node.registry.SwarmRegistry;
@@ -40,7 +40,7 @@ import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.TaskLogs;
 import io.panal.proxy.keepalived.AddressProbe;
 import io.panal.volumes.backup.Restic;
-import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.VolumeCarrier;
 import io.panal.volumes.docker.DockerHost;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ final class EngineHost implements AutoCloseable {
         directory = Files.createTempDirectory(Path.of("/tmp"), "panal-engine-");
         process = ContainerdProcess.start(directory.resolve("data"), directory.resolve("run"));
         containerd = Containerd.connect(process.socket());
-        var watch = new ContainerWatch(events);
+        var watch = new ContainerEventPublisher(events);
         var settings = new ContainersSettings(
                 directory.resolve("data"),
                 directory.resolve("run"),
@@ -134,7 +134,7 @@ final class EngineHost implements AutoCloseable {
                         registry,
                         Restic.Setup.standard(directory.resolve("run")),
                         TaskImage::reference,
-                        new Carrier(volumes, new DockerHost(directory.resolve("run"), Map.of()), _ -> {})));
+                        new VolumeCarrier(volumes, new DockerHost(directory.resolve("run"), Map.of()), _ -> {})));
         server = new HttpServer(engine, ClientLimits.ofRoot(), Engine.headers("0.1.0"));
         server.listenUnix(socket());
         docker = new StockDocker("unix://" + socket());

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the requests about this host with the stock docker client.
 @Timeout(120)
-class EngineTest extends OnOneEngine {
+class EngineTest extends SharedEngineFixture {
     @ParameterizedTest(name = "docker {0}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             run --rm busybox echo hello            | 0   | hello |

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Compares `docker events` with the output of dockerd 20.10 for the same commands.
 @Timeout(120)
-class EventsTest extends OnOneEngine {
+class EventsTest extends SharedEngineFixture {
     /// Returns all events since `since`.
     private static List<JsonNode> events(Instant since, String container) throws Exception {
         String id = host.docker

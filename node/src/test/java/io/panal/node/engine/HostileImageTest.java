@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The author of an image may be a stranger: its links and paths lead only to its own files.
 @Timeout(300)
-class HostileImageTest extends OnOneEngine {
+class HostileImageTest extends SharedEngineFixture {
     private static String must(String... words) throws Exception {
         StockDocker.Outcome outcome = host.docker.run(words);
         assertThat(outcome.code()).as(outcome.toString()).isZero();

@@ -35,10 +35,10 @@ class HostileWorkerTest {
     private static final String FRAME = "\1\0\0\0\0\0\0\3abc";
 
     private static EngineHost manager;
-    private static volatile Worker worker;
+    private static volatile FakeWorker worker;
 
     /// @param read what the node has received
-    private record Worker(ByteBuffer response, StringBuffer read) implements ByteStream {
+    private record FakeWorker(ByteBuffer response, StringBuffer read) implements ByteStream {
         @Override
         public Optional<byte[]> receive() {
             byte[] piece = new byte[Math.min(response.remaining(), 32 << 10)];
@@ -64,10 +64,10 @@ class HostileWorkerTest {
     @BeforeAll
     static void open() throws Exception {
 
-        manager = new EngineHost(new WithTasks(), (_, _, _) -> {}, _ -> worker);
+        manager = new EngineHost(new SwarmWithTasks(), (_, _, _) -> {}, _ -> worker);
     }
 
-    private static final class WithTasks extends NoSwarm {
+    private static final class SwarmWithTasks extends NoSwarm {
         @Override
         public Optional<View> copy() {
             return Optional.of(PlacedTasks.VIEW);
@@ -91,7 +91,7 @@ class HostileWorkerTest {
     }
 
     private static String exchange(String request, String response) throws IOException {
-        worker = new Worker(ByteBuffer.wrap(response.getBytes(ISO_8859_1)), new StringBuffer());
+        worker = new FakeWorker(ByteBuffer.wrap(response.getBytes(ISO_8859_1)), new StringBuffer());
         try (var client = SocketChannel.open(UnixDomainSocketAddress.of(manager.socket()))) {
             client.write(ByteBuffer.wrap(request.getBytes(ISO_8859_1)));
             return new String(Channels.newInputStream(client).readAllBytes(), ISO_8859_1);

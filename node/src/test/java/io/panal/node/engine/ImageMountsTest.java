@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests mounting images into containers.
 @Timeout(120)
-class ImageMountsTest extends OnOneEngine {
+class ImageMountsTest extends SharedEngineFixture {
     private static final String NAME = "reader";
 
     @TempDir

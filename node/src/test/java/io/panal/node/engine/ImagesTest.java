@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests what the API shows of images, and what is removed with them.
 @Timeout(120)
-class ImagesTest extends OnOneEngine {
+class ImagesTest extends SharedEngineFixture {
     @TempDir
     private Path directory;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests clients' input for containers.
 @Timeout(120)
-class InputTest extends OnOneEngine {
+class InputTest extends SharedEngineFixture {
     @Test
     void inputEndsWithoutEndingTheOutput() throws Exception {
         byte[] input = new byte[10_000_000];

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a container's processes can really do, asked in containers that the stock docker client runs.
 @Timeout(120)
-class IsolationTest extends OnOneEngine {
+class IsolationTest extends SharedEngineFixture {
     /// Asks the kernel with the host's python, since busybox makes no calls by their numbers.
     private static final String ASK = """
             import ctypes

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// What the creation and the removal of containers leave behind, and leave out.
 @Timeout(120)
-class LeftoversTest extends OnOneEngine {
+class LeftoversTest extends SharedEngineFixture {
     private static String create(String name, String fields) throws Exception {
         return SdkCallsTest.ask(
                 "POST", "/containers/create?name=" + name, "{\"Image\":\"busybox\"%s}".formatted(fields));

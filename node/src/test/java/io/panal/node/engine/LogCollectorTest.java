@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Log collectors mount Docker's own directories and read what they find there.
 @Timeout(300)
-class LogCollectorTest extends OnOneEngine {
+class LogCollectorTest extends SharedEngineFixture {
     @Test
     void aLogCollectorFindsLogsAtDockersPaths() throws Exception {
         String id = host.docker

@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Tests forwarding containers' logs to receivers.
 @Timeout(120)
-class LogForwardingTest extends OnOneEngine {
+class LogForwardingTest extends SharedEngineFixture {
     private static final int TIMEOUT_MILLIS = 60_000;
 
     private static StockDocker.Outcome say(String driver, String address) throws Exception {

@@ -1,7 +1,7 @@
 package io.panal.node.engine;
 
 import io.panal.core.api.KeyMaker;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
@@ -20,7 +20,7 @@ class NoSwarm implements Swarm {
         return new KeyMaker() {
             @Override
             public Cluster.Rotation rotation(
-                    Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
+                    Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals) {
                 throw new IllegalStateException("nobody rotates outside a swarm");
             }
 
@@ -32,8 +32,8 @@ class NoSwarm implements Swarm {
     }
 
     @Override
-    public Standing standing() {
-        return new Standing.Outside();
+    public SwarmStanding standing() {
+        return new SwarmStanding.Outside();
     }
 
     @Override

@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests builds as pipelines and libraries ask for them: other platforms, remote contexts, a bounded cache.
 @Timeout(180)
-class PipelineBuildsTest extends OnOneEngine {
+class PipelineBuildsTest extends SharedEngineFixture {
     private static final InetSocketAddress ANYWHERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private static final String PLATFORM = "{{.Os}}/{{.Architecture}}/{{.Variant}}";
 

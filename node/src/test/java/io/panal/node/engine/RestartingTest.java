@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 /// Tests requests that race with the restarts of crashing containers, and with each other. The expected answers are
 /// those of Docker 28.5.
 @Timeout(300)
-class RestartingTest extends OnOneEngine {
+class RestartingTest extends SharedEngineFixture {
     private static String inspect(String name, String format) throws Exception {
         return host.docker.run("inspect", "--format", format, name).out().strip();
     }

@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Tests programs that use the API directly: one call follows the other without a delay.
 @Timeout(120)
-class SdkCallsTest extends OnOneEngine {
+class SdkCallsTest extends SharedEngineFixture {
     private static final String NAME = "quick";
     private static final int OFTEN = 10;
 

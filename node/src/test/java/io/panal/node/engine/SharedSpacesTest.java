@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests containers that share another's processes or memory.
 @Timeout(300)
-class SharedSpacesTest extends OnOneEngine {
+class SharedSpacesTest extends SharedEngineFixture {
     private static StockDocker.Outcome docker(String... words) throws Exception {
         return host.docker.run(words);
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests attaching over a WebSocket, like a program in a browser.
 @Timeout(120)
-class SocketAttachTest extends OnOneEngine {
+class SocketAttachTest extends SharedEngineFixture {
     /// Reads until `expected`, with one character for each byte.
     private static String read(SocketChannel channel, String expected) throws IOException {
         var heard = new StringBuilder();

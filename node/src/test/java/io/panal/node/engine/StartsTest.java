@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests requests about containers that are starting or restarting.
 @Timeout(120)
-class StartsTest extends OnOneEngine {
+class StartsTest extends SharedEngineFixture {
     @RepeatedTest(3)
     void aRestartDoesNotRemoveAContainerWithAutomaticRemoval() throws Exception {
         host.docker.run("run", "-d", "--rm", "--name", "again", "busybox", "sleep", "1000");

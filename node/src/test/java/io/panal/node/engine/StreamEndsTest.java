@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// How the streams of containers begin and end. `StreamsIT` checks that they carry every byte.
 @Timeout(60)
-class StreamEndsTest extends OnOneEngine {
+class StreamEndsTest extends SharedEngineFixture {
     private static final String ALL = "/attach?stream=1&stdin=1&stdout=1&stderr=1";
 
     /// Opens an upgraded stream, and reads the head of its answer.

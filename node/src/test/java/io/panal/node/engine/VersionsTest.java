@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests each API version: fields that its clients need, and fields that it never had.
 @Timeout(120)
-class VersionsTest extends OnOneEngine {
+class VersionsTest extends SharedEngineFixture {
     private static final String NAME = "versioned";
 
     private static JsonNode get(int minor, String path) throws Exception {

@@ -11,7 +11,7 @@ import io.panal.volumes.backup.Backup;
 import io.panal.volumes.backup.Repository;
 import io.panal.volumes.backup.RepositorySeries;
 import io.panal.volumes.backup.Restic;
-import io.panal.volumes.backup.Saved;
+import io.panal.volumes.backup.BackupResult;
 import io.panal.volumes.backup.VolumeBackups;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Backs up the volumes of real containers with the host's restic, or with the one that `PANAL_TEST_RESTIC` names.
 @Timeout(300)
-class VolumeBackupsTest extends OnOneEngine {
+class VolumeBackupsTest extends SharedEngineFixture {
     private static final String RESTIC = System.getenv().getOrDefault("PANAL_TEST_RESTIC", "restic");
     private static final String DESCRIBE = """
             find . -printf '%p %y %m %U:%G %n %l %T@\\n' | sort; cksum file holes
@@ -98,11 +98,11 @@ class VolumeBackupsTest extends OnOneEngine {
         return said;
     }
 
-    private static Saved backUp(Path data, VolumeSettings settings) throws Exception {
+    private static BackupResult backUp(Path data, VolumeSettings settings) throws Exception {
         return backUp(backups, data, repository, settings);
     }
 
-    private static Saved backUp(VolumeBackups by, Path data, String to, VolumeSettings settings) throws Exception {
+    private static BackupResult backUp(VolumeBackups by, Path data, String to, VolumeSettings settings) throws Exception {
         return by.backUp(
                         List.of(new VolumeBackups.Part(
                                 data,

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests volumes with options, and parts of volumes, with the stock docker client.
 @Timeout(300)
-class VolumeOptionsTest extends OnOneEngine {
+class VolumeOptionsTest extends SharedEngineFixture {
     private static StockDocker.Outcome docker(String... words) throws Exception {
         return host.docker.run(words);
     }

@@ -40,7 +40,7 @@ class InvitationsTest {
     private Invitations invitations;
     private int port;
 
-    private record Ran(int status, String out) {}
+    private record ProcessResult(int status, String out) {}
 
     @BeforeEach
     void make() throws IOException {
@@ -64,7 +64,7 @@ class InvitationsTest {
                     if (token.get().isEmpty()) {
                         throw new HttpRefusal(503, "This node is not a manager.");
                     }
-                    return new Ticket(manager, token.get() + " of a " + role);
+                    return new JoinTicket(manager, token.get() + " of a " + role);
                 },
                 NodeListeners.NONE);
     }
@@ -78,13 +78,13 @@ class InvitationsTest {
         return invitations.open(new Invitations.Request(role, validity, port));
     }
 
-    private static Ran run(String... command) throws Exception {
+    private static ProcessResult run(String... command) throws Exception {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Ran(process.waitFor(), out);
+        return new ProcessResult(process.waitFor(), out);
     }
 
-    private static Ran fetch(String program, String pin, String url) throws Exception {
+    private static ProcessResult fetch(String program, String pin, String url) throws Exception {
         List<String> command = new ArrayList<>(
                 program.equals("curl")
                         ? List.of("curl", "-sSk", "--noproxy", "*", "--pinnedpubkey", pin)
@@ -105,7 +105,7 @@ class InvitationsTest {
         Invitations.Invitation invitation = open(NodeRole.WORKER, HOUR);
 
         assertThat(invitation.url()).startsWith("https://[::1]:%d/join?".formatted(port));
-        Ran script = fetch(program, invitation.pin(), invitation.url());
+        ProcessResult script = fetch(program, invitation.pin(), invitation.url());
         assertThat(script.status()).isZero();
         assertThat(script.out())
                 .startsWith("#!/bin/sh\n")
@@ -113,7 +113,7 @@ class InvitationsTest {
                 .doesNotContainPattern("@[A-Z]+@");
         String packageUrl = invitation.url().replace("/join?", "/panal.deb?");
         assertThat(script.out()).contains("package='" + packageUrl + "'\n");
-        assertThat(fetch(program, invitation.pin(), packageUrl)).isEqualTo(new Ran(0, "the package\n"));
+        assertThat(fetch(program, invitation.pin(), packageUrl)).isEqualTo(new ProcessResult(0, "the package\n"));
     }
 
     @ParameterizedTest
@@ -121,7 +121,7 @@ class InvitationsTest {
     void aServerWithAnotherKeyIsRejected(String program) throws Exception {
         Invitations.Invitation invitation = open(NodeRole.WORKER, HOUR);
 
-        Ran ran = fetch(program, "sha256//AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=", invitation.url());
+        ProcessResult ran = fetch(program, "sha256//AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=", invitation.url());
 
         assertThat(ran.status()).isNotZero();
         assertThat(ran.out()).doesNotContain("TOKEN");
@@ -141,7 +141,7 @@ class InvitationsTest {
             assertThat(run("sh", "-c", script))
                     .as(wrong)
                     .isEqualTo(
-                            new Ran(
+                            new ProcessResult(
                                     1,
                                     "panal: this invitation has expired, or the command is incomplete: run panal swarm invite on a manager for a new one\n"));
         }

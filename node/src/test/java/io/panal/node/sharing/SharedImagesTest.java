@@ -8,8 +8,8 @@ import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.agent.TaskImage;
 import io.panal.core.model.Id;
-import io.panal.core.sharing.LeaderWord;
-import io.panal.images.client.Pauses;
+import io.panal.core.sharing.LeaderImageMessage;
+import io.panal.images.client.RetryDelays;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.Manifest;
@@ -139,10 +139,10 @@ class SharedImagesTest {
     void aNodeWithoutAPermitGetsNothing() throws Exception {
         SharingCluster.Member builder = town.join("builder");
         StoredImage image = builder.build(NAME);
-        var lender = new LeaderWord.Lender(new Id<>("builder"), "127.0.0.1", builder.port);
+        var lender = new LeaderImageMessage.Lender(new Id<>("builder"), "127.0.0.1", builder.port);
 
         assertThatThrownBy(() -> PieceDownload.open(
-                        town.identity("curious"), lender, new SharingProtocol.Question(image.digest(), 0)))
+                        town.identity("curious"), lender, new SharingProtocol.Request(image.digest(), 0)))
                 .hasMessageContaining("the leader has not allowed node curious");
         SharingCluster.Member curious = town.join("curious");
         assertThatThrownBy(() -> curious.images.ensure(new TaskImage(NAME + "@" + image.digest(), "", "")))
@@ -193,9 +193,9 @@ class SharedImagesTest {
             List<ImageLayer> layers = builder.store.layers(push(builder, name));
             SharingCluster.Member wanting = town.join("wanting");
             var order = new Puller.Order(Reference.parse(name), RegistryCredentials.anonymous());
-            var origin = new LateLayer(wanting.local.registry(order), layers.getLast(), bytes -> {
+            var origin = new DelayedLayerOrigin(wanting.local.registry(order), layers.getLast(), bytes -> {
                 while (wanting.unpackedFiles() < layers.size() - 1) {
-                    Pauses.sleep(Duration.ofMillis(50));
+                    RetryDelays.sleep(Duration.ofMillis(50));
                 }
                 // The time in the gzip header.
                 bytes[4] ^= 1;
@@ -223,7 +223,7 @@ class SharedImagesTest {
             var _ = wanting.images.ensure(new TaskImage(base.storeName(), "", ""));
             var order = new Puller.Order(Reference.parse(name), RegistryCredentials.anonymous());
             var found = new CountDownLatch(layers.size() - 1);
-            var origin = new LateLayer(wanting.local.registry(order), layers.getLast(), _ -> {
+            var origin = new DelayedLayerOrigin(wanting.local.registry(order), layers.getLast(), _ -> {
                 assertThat(found.await(1, TimeUnit.MINUTES)).isTrue();
                 wanting.forgetImages();
             });
@@ -244,7 +244,7 @@ class SharedImagesTest {
     }
 
     /// Holds one layer back until `meanwhile` returns, which may change its bytes.
-    private record LateLayer(Origin real, ImageLayer late, ThrowingConsumer<byte[]> meanwhile) implements Origin {
+    private record DelayedLayerOrigin(Origin real, ImageLayer late, ThrowingConsumer<byte[]> meanwhile) implements Origin {
         @Override
         public InputStream blob(Descriptor blob, long offset) throws IOException {
             try (InputStream in = real.blob(blob, offset)) {

@@ -1,7 +1,7 @@
 package io.panal.node.sharing;
 
 import io.panal.consensus.actor.ActorLoop;
-import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.CertificateAuthority;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
@@ -29,9 +29,9 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
-import io.panal.core.sharing.LeaderWord;
-import io.panal.core.sharing.NodeWord;
-import io.panal.core.sharing.Sharing;
+import io.panal.core.sharing.LeaderImageMessage;
+import io.panal.core.sharing.NodeImageMessage;
+import io.panal.core.sharing.ImageDistribution;
 import io.panal.core.sharing.SharingEffect;
 import io.panal.core.sharing.SharingEvent;
 import io.panal.core.store.Batch;
@@ -72,11 +72,11 @@ final class SharingCluster implements AutoCloseable {
     private static final Id<Revision> REVISION = new Id<>("revision");
 
     final List<SharingEffect> told = new CopyOnWriteArrayList<>();
-    private final Authority authority = Authority.create(Instant.now());
+    private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private volatile View view = View.EMPTY;
     private final ActorLoop<SharingEvent, SharingEffect> leader = new ActorLoop<SharingEvent, SharingEffect>(
-                    "sharing", new Sharing(), () -> new SharingEvent.Woken(view), this::tell, reason -> {
+                    "sharing", new ImageDistribution(), () -> new SharingEvent.Woken(view), this::tell, reason -> {
                         throw new IllegalStateException(reason);
                     })
             .start();
@@ -100,7 +100,7 @@ final class SharingCluster implements AutoCloseable {
                 SigningRequest.read(SigningRequest.text(key)).orElseThrow(),
                 new NodeName(id, role, "town"),
                 Instant.now(),
-                Authority.NODE_VALIDITY);
+                CertificateAuthority.NODE_VALIDITY);
         return new Identity(
                 Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), authority.certificateText()));
     }
@@ -143,7 +143,7 @@ final class SharingCluster implements AutoCloseable {
         ObjectNode labelled = (ObjectNode) Codec.JSON.tree(ClusterSpec.DEFAULT);
         labelled.putObject("Labels").put(ClusterSpec.REGISTRY, keeper);
         ClusterSpec spec = Codec.JSON.bind(labelled, ClusterSpec.class);
-        Cluster.Authority nobody = new Cluster.Authority(
+        Cluster.RootCa nobody = new Cluster.RootCa(
                 "", "", new Cluster.JoinTokens("", ""), new Node.TlsInfo("", "", ""), Optional.empty(), "");
         put(new Change.Put(new Cluster(
                 new Id<>("town"),
@@ -169,13 +169,13 @@ final class SharingCluster implements AutoCloseable {
         members.put(id, member);
         put(new Change.Put(Node.admitted(new Id<>(id), Node.Role.valueOf(role.name()), "127.0.0.1")));
         member.sharing.swarmEntered(identity(id, role), word -> {
-            if (word instanceof NodeWord.Seeks seeks) {
+            if (word instanceof NodeImageMessage.Seeks seeks) {
                 member.sought.add(seeks.piece() + " " + seeks.request());
             }
-            if (word instanceof NodeWord.Lends lends) {
+            if (word instanceof NodeImageMessage.Lends lends) {
                 member.port = lends.port();
             }
-            leader.tell(new SharingEvent.Said(new Id<>(id), "session-" + id, word, view));
+            leader.tell(new SharingEvent.MessageReceived(new Id<>(id), "session-" + id, word, view));
         });
         member.sharing.sessionOpened();
         return member;
@@ -184,7 +184,7 @@ final class SharingCluster implements AutoCloseable {
     /// How often the leader has let a node fetch a piece from the registry.
     long registryTurns(String piece) {
         return told.stream()
-                .filter(effect -> effect.word() instanceof LeaderWord.Source source
+                .filter(effect -> effect.word() instanceof LeaderImageMessage.Source source
                         && source.lender().isEmpty()
                         && members.get(effect.node().value()).sought.contains(piece + " " + source.request()))
                 .count();

@@ -10,8 +10,8 @@ import io.panal.core.agent.TaskImage;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.sharing.ImageBudget;
-import io.panal.core.sharing.LeaderWord;
-import io.panal.core.sharing.Sharing;
+import io.panal.core.sharing.LeaderImageMessage;
+import io.panal.core.sharing.ImageDistribution;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.manifest.Descriptor;
@@ -153,8 +153,8 @@ class SwarmRegistryTest {
 
         assertThatThrownBy(() -> PieceDownload.connect(
                         town.identity("curious"),
-                        new LeaderWord.Lender(new Id<>("keeper"), "127.0.0.1", keeper.port),
-                        Sharing.REGISTRY))
+                        new LeaderImageMessage.Lender(new Id<>("keeper"), "127.0.0.1", keeper.port),
+                        ImageDistribution.REGISTRY))
                 .hasMessageContaining("the leader has not allowed node curious");
     }
 

@@ -2,7 +2,7 @@ package io.panal.node.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.codec.Codec;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.network.dataplane.NodeListeners;
@@ -65,7 +65,7 @@ class RestoreTest {
 
             node.restore();
 
-            assertThat(asked.get(20, TimeUnit.SECONDS)).isInstanceOf(Standing.Outside.class);
+            assertThat(asked.get(20, TimeUnit.SECONDS)).isInstanceOf(SwarmStanding.Outside.class);
         }
     }
 
@@ -79,7 +79,7 @@ class RestoreTest {
         for (int start = 0; start < 2; start++) {
             try (SwarmNode node = node()) {
                 node.restore();
-                assertThat(node.standing()).isInstanceOf(Standing.Outside.class);
+                assertThat(node.standing()).isInstanceOf(SwarmStanding.Outside.class);
             }
             assertThat(forgotten).hasValue(1);
         }

@@ -42,8 +42,8 @@ class SwarmLogsTest {
 
     @Test
     void allLinesArriveInTheirOrder() throws IOException {
-        var link = new Sent(new ArrayList<>());
-        var sender = new SwarmLogs.Sender(link);
+        var link = new RecordingStream(new ArrayList<>());
+        var sender = new SwarmLogs.BatchingSender(link);
         List<String> written = new ArrayList<>();
         for (int i = 0; i < 5000; i++) {
             LogStream stream = LogStream.values()[i % 2];
@@ -64,8 +64,8 @@ class SwarmLogsTest {
 
     @Test
     void attributesReachAManagerButNeverReplaceItsOwn() throws Exception {
-        var link = new Sent(new ArrayList<>());
-        var sender = new SwarmLogs.Sender(link);
+        var link = new RecordingStream(new ArrayList<>());
+        var sender = new SwarmLogs.BatchingSender(link);
         sender.attributes("asdf=a b,task=forged,zone=1");
         sender.line(LogStream.STDOUT, Instant.EPOCH, UTF_8.encode("line"));
         sender.pause();
@@ -78,7 +78,7 @@ class SwarmLogsTest {
         assertThat(out.toString(UTF_8)).isEqualTo("asdf=a+b,task=true,zone=1 line");
     }
 
-    private record Sent(List<byte[]> messages) implements ByteStream {
+    private record RecordingStream(List<byte[]> messages) implements ByteStream {
         @Override
         public void send(byte[] message) {
             messages.add(message);

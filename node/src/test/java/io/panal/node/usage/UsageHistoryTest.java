@@ -8,7 +8,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.node.usage.UsageHistory.Owner;
 import io.panal.node.usage.UsageReport.Amount;
-import io.panal.node.usage.UsageReport.Question;
+import io.panal.node.usage.UsageReport.Selector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +29,10 @@ class UsageHistoryTest {
         history.add(1, HOST, Map.of(WEB, new Amount(1, 10), DB, new Amount(2, 20)));
         history.add(3, HOST, Map.of(DB, new Amount(4, 40)));
 
-        assertThat(history.report(new Question("web", ""), 3).memory()).startsWith(0L, GAP, 10L, GAP);
-        assertThat(history.report(new Question("", "shop"), 4).cpu()).startsWith(4L, GAP, 3L, GAP);
-        assertThat(history.report(Question.HOST, 3).services()).containsOnlyKeys("db");
-        assertThat(history.report(Question.HOST, 5).memory()).startsWith(GAP, GAP, 4096L);
+        assertThat(history.report(new Selector("web", ""), 3).memory()).startsWith(0L, GAP, 10L, GAP);
+        assertThat(history.report(new Selector("", "shop"), 4).cpu()).startsWith(4L, GAP, 3L, GAP);
+        assertThat(history.report(Selector.HOST, 3).services()).containsOnlyKeys("db");
+        assertThat(history.report(Selector.HOST, 5).memory()).startsWith(GAP, GAP, 4096L);
     }
 
     @Test
@@ -42,7 +42,7 @@ class UsageHistoryTest {
         history.add(3, HOST, Map.of(WEB, new Amount(1, 10)));
         history.add(2 + STEPS, HOST, Map.of());
 
-        assertThat(history.report(new Question("web", ""), 2 + STEPS).memory())
+        assertThat(history.report(new Selector("web", ""), 2 + STEPS).memory())
                 .startsWith(0L, GAP)
                 .endsWith(GAP, 10L);
     }
@@ -56,8 +56,8 @@ class UsageHistoryTest {
         }
         history.add(2, HOST, many);
 
-        assertThat(history.report(Question.HOST, 2).services()).hasSize(UsageHistory.MOST_SERVICES);
-        assertThat(history.report(new Question("web", ""), 2).memory()).startsWith(0L, 0L);
+        assertThat(history.report(Selector.HOST, 2).services()).hasSize(UsageHistory.MOST_SERVICES);
+        assertThat(history.report(new Selector("web", ""), 2).memory()).startsWith(0L, 0L);
     }
 
     @Test
@@ -66,9 +66,9 @@ class UsageHistoryTest {
                 .map(id -> Node.admitted(new Id<>(id), Node.Role.WORKER, "10.0.0.1"))
                 .toList();
         history.add(1, HOST, Map.of(WEB, new Amount(1, 10), DB, new Amount(2, 20)));
-        var sum = new UsageSum(nodes, Set.of("web"));
-        sum.add(nodes.get(0), history.report(Question.HOST, 1));
-        sum.add(nodes.get(1), history.report(Question.HOST, 1));
+        var sum = new UsageAggregator(nodes, Set.of("web"));
+        sum.add(nodes.get(0), history.report(Selector.HOST, 1));
+        sum.add(nodes.get(1), history.report(Selector.HOST, 1));
         sum.lacks(nodes.get(3), "this node does not know streams of kind usage");
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         sum.writeTo(json);

@@ -27,7 +27,7 @@ class NetworkPlansTest {
                 new NetworkOrders.Backend("web.1", "10.0.0.5", List.of()),
                 new NetworkOrders.Backend("web.2", "10.0.0.6", List.of()),
                 new NetworkOrders.Backend("web.3", "10.0.0.7", List.of()));
-        NetworkOrders.Balanced web = new NetworkOrders.Balanced(
+        NetworkOrders.BalancedService web = new NetworkOrders.BalancedService(
                 new Id<>("s1"),
                 "web",
                 List.of(),
@@ -161,7 +161,7 @@ class NetworkPlansTest {
     @Test
     void anotherNodesContainerWithoutANameIsLeftOut() {
         var named = List.of(
-                new NetworkOrders.Named("10.0.1.7", List.of()), new NetworkOrders.Named("10.0.1.8", List.of("a")));
+                new NetworkOrders.NamedAddress("10.0.1.7", List.of()), new NetworkOrders.NamedAddress("10.0.1.8", List.of("a")));
         var overlay = new NetworkOrders.Overlay(
                 new Id<>("app"),
                 "app",

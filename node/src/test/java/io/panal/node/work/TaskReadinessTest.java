@@ -42,7 +42,7 @@ class TaskReadinessTest {
                 Optional.empty(),
                 "",
                 List.of(),
-                List.of(new NetworkOrders.Balanced(SERVICE, "web", List.of(), "", backends, ports)),
+                List.of(new NetworkOrders.BalancedService(SERVICE, "web", List.of(), "", backends, ports)),
                 List.of());
     }
 

@@ -30,12 +30,12 @@ final class Challenge {
     /// Each look starts programs, which take processor time from the tasks that are awaited.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    private final LabSite site;
+    private final LabSettings site;
     private final Console console;
     private final Path directory;
     private final Map<String, String> environment;
 
-    private Challenge(LabSite site, Path directory, String manager) {
+    private Challenge(LabSettings site, Path directory, String manager) {
         this.site = site;
         this.console = new Console(site.session().out(), site.session().isTerminal(), site.quiet());
         this.directory = directory;
@@ -47,20 +47,20 @@ final class Challenge {
                 "DOCKER_CERT_PATH",
                 site.storage()
                         .resolve("machines")
-                        .resolve(LabSite.MANAGERS.getFirst())
+                        .resolve(LabSettings.MANAGERS.getFirst())
                         .toString(),
                 "MACHINE_STORAGE_PATH",
                 site.storage().toString());
     }
 
     /// Creates the lab if necessary, and runs the exercise in it.
-    static int run(LabSite site) throws CommandFailure, IOException {
+    static int run(LabSettings site) throws CommandFailure, IOException {
         Path directory = Path.of(site.session().variable("PANAL_LAUNCHER"), "examples", "challenge");
         if (!Files.exists(directory.resolve("compose.yaml"))) {
             throw CommandFailure.because("%s does not contain the exercise's files".formatted(directory));
         }
         int _ = new Lab(site).make();
-        String first = LabSite.MANAGERS.getFirst();
+        String first = LabSettings.MANAGERS.getFirst();
         String address = LabCommands.must(
                         LabCommands.machine(site, List.of("ip", first)), "asking for the address of " + first)
                 .strip();
@@ -72,7 +72,7 @@ final class Challenge {
         console.say(
                 "The challenge: build and deploy a frontend, a backend and a database from %s.".formatted(directory));
         console.command("cd " + directory);
-        console.command("eval $(panal machine env %s)".formatted(LabSite.MANAGERS.getFirst()));
+        console.command("eval $(panal machine env %s)".formatted(LabSettings.MANAGERS.getFirst()));
         makeRegistry();
         build(1);
         console.step("10. Deploy the stack");
@@ -148,7 +148,7 @@ final class Challenge {
         console.step("13. Cut a machine's power");
         String registry = said("docker service ps --filter desired-state=running --format '{{.Node}}' registry")
                 .strip();
-        String victim = LabSite.WORKERS.stream()
+        String victim = LabSettings.WORKERS.stream()
                 .filter(worker -> !worker.equals(registry))
                 .findFirst()
                 .orElseThrow();
@@ -180,7 +180,7 @@ final class Challenge {
 
     private void type(String line) throws CommandFailure {
         console.command(line);
-        LabCommands.Ran ran = sh(line);
+        LabCommands.CommandResult ran = sh(line);
         if (!ran.isWell()) {
             throw CommandFailure.because(
                     "%s failed:\n%s".formatted(line, ran.output().strip()));
@@ -195,7 +195,7 @@ final class Challenge {
 
     private void until(String what, String line, Predicate<String> isIt) throws CommandFailure {
         Deadline deadline = Deadline.after(TIMEOUT);
-        LabCommands.Ran ran = sh(line);
+        LabCommands.CommandResult ran = sh(line);
         while (!isIt.test(ran.output())) {
             if (deadline.isOver()) {
                 throw CommandFailure.because("not within %d s: %s\n%s said:\n%s"
@@ -206,7 +206,7 @@ final class Challenge {
         }
     }
 
-    private LabCommands.Ran sh(String line) throws CommandFailure {
+    private LabCommands.CommandResult sh(String line) throws CommandFailure {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", line)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
@@ -216,7 +216,7 @@ final class Challenge {
         try {
             Process process = builder.start();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return new LabCommands.Ran(process.waitFor(), output);
+            return new LabCommands.CommandResult(process.waitFor(), output);
         } catch (IOException failed) {
             throw CommandFailure.because(line + ": " + failed.getMessage());
         } catch (InterruptedException _) {

@@ -21,12 +21,12 @@ final class Lab {
     static final int REPLICAS = 10;
     private static final String GO_ON = "panal lab continues from here, panal lab rm removes the lab.";
 
-    private final LabSite site;
+    private final LabSettings site;
     private final Console console;
     private final Map<String, String> addresses = new TreeMap<>();
     private volatile boolean over;
 
-    Lab(LabSite site) {
+    Lab(LabSettings site) {
         this.site = site;
         this.console = new Console(site.session().out(), site.session().isTerminal(), site.quiet());
     }
@@ -56,8 +56,8 @@ final class Lab {
         makeMachines();
         String image = provideImage();
         makeSwarm();
-        joinAll(LabSite.MANAGERS.subList(1, LabSite.MANAGERS.size()), "manager");
-        joinAll(LabSite.WORKERS, "worker");
+        joinAll(LabSettings.MANAGERS.subList(1, LabSettings.MANAGERS.size()), "manager");
+        joinAll(LabSettings.WORKERS, "worker");
         serve(image);
         scale();
         new PageRequests(site, addresses, console).fetchAll();
@@ -69,7 +69,7 @@ final class Lab {
         console.step("1. Create six machines");
         List<String> missing = new ArrayList<>();
         List<String> stopped = new ArrayList<>();
-        for (String name : LabSite.machines()) {
+        for (String name : LabSettings.machines()) {
             String state =
                     LabCommands.machine(site, List.of("status", name)).output().strip();
             if (state.equals("Stopped")) {
@@ -91,21 +91,21 @@ final class Lab {
             console.command("panal machine " + String.join(" ", words));
             String _ = LabCommands.must(LabCommands.machine(site, words), "starting the machines");
         }
-        for (String name : LabSite.machines()) {
+        for (String name : LabSettings.machines()) {
             addresses.put(
                     name,
                     LabCommands.must(
                                     LabCommands.machine(site, List.of("ip", name)), "asking for the address of " + name)
                             .strip());
         }
-        for (String name : LabSite.machines()) {
+        for (String name : LabSettings.machines()) {
             new LabReadiness(() -> standing(name)).await(name);
         }
         console.command("panal machine ls");
         console.note(LabCommands.must(LabCommands.machine(site, List.of("ls")), "listing the machines"));
         console.done("%d created, %d started, %d already running"
                 .formatted(
-                        missing.size(), stopped.size(), LabSite.machines().size() - missing.size() - stopped.size()));
+                        missing.size(), stopped.size(), LabSettings.machines().size() - missing.size() - stopped.size()));
     }
 
     private String provideImage() throws CommandFailure, IOException {
@@ -117,37 +117,37 @@ final class Lab {
         return image;
     }
 
-    private LabCommands.Ran onFirst(String... words) {
-        return on(LabSite.MANAGERS.getFirst(), words);
+    private LabCommands.CommandResult onFirst(String... words) {
+        return on(LabSettings.MANAGERS.getFirst(), words);
     }
 
-    private LabCommands.Ran on(String machine, String... words) {
+    private LabCommands.CommandResult on(String machine, String... words) {
         return LabCommands.docker(site, machine, addresses.getOrDefault(machine, ""), words);
     }
 
     private String firstAddress() {
-        return addresses.getOrDefault(LabSite.MANAGERS.getFirst(), "");
+        return addresses.getOrDefault(LabSettings.MANAGERS.getFirst(), "");
     }
 
-    private LabCommands.Ran standing(String machine) {
+    private LabCommands.CommandResult standing(String machine) {
         return on(machine, "info", "--format", "{{.Swarm.LocalNodeState}}");
     }
 
     private boolean isInSwarm(String machine) {
-        LabCommands.Ran ran = standing(machine);
+        LabCommands.CommandResult ran = standing(machine);
         return ran.isWell() && ran.output().strip().equals("active");
     }
 
     private void makeSwarm() throws CommandFailure {
         console.step("3. Create the swarm on the first manager");
-        console.command("eval $(panal machine env %s)".formatted(LabSite.MANAGERS.getFirst()));
+        console.command("eval $(panal machine env %s)".formatted(LabSettings.MANAGERS.getFirst()));
         console.command("docker swarm init --advertise-addr " + firstAddress());
-        if (isInSwarm(LabSite.MANAGERS.getFirst())) {
+        if (isInSwarm(LabSettings.MANAGERS.getFirst())) {
             console.done("it already exists");
             return;
         }
         Optional<String> other =
-                LabSite.MANAGERS.stream().skip(1).filter(this::isInSwarm).findFirst();
+                LabSettings.MANAGERS.stream().skip(1).filter(this::isInSwarm).findFirst();
         if (other.isPresent()) {
             // The first manager is a new machine, and the others already have a swarm.
             String token = LabCommands.must(
@@ -186,16 +186,16 @@ final class Lab {
         console.done("%d joined, %d already in the swarm".formatted(outside.size(), machines.size() - outside.size()));
     }
 
-    private LabCommands.Ran join(String name, String token) {
+    private LabCommands.CommandResult join(String name, String token) {
         return on(name, "swarm", "join", "--token", token, firstAddress() + ":2377");
     }
 
     /// An action on one machine.
-    private interface Deed {
+    private interface MachineAction {
         String to(String machine) throws CommandFailure;
     }
 
-    private static void together(List<String> machines, Deed deed) throws CommandFailure {
+    private static void together(List<String> machines, MachineAction deed) throws CommandFailure {
         try (ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<String>> done = machines.stream()
                     .map(name -> scope.submit(() -> deed.to(name)))
@@ -251,7 +251,7 @@ final class Lab {
         site.lines().forEach(console::command);
         Stream.of(
                         "eval $(panal machine env %s)        # your docker client now talks to the first manager"
-                                .formatted(LabSite.MANAGERS.getFirst()),
+                                .formatted(LabSettings.MANAGERS.getFirst()),
                         "docker service ps %s".formatted(SERVICE),
                         "curl http://%s:%d/".formatted(firstAddress(), PORT),
                         "panal machine stop docker-swarm-worker-1     # its tasks move to other machines",
@@ -265,15 +265,15 @@ final class Lab {
         site.session().out().print(LabCommands.must(LabCommands.machine(site, List.of("ls")), "listing the machines"));
         boolean any = false;
         String reason = "";
-        for (String manager : LabSite.MANAGERS) {
-            LabCommands.Ran ip = LabCommands.machine(site, List.of("ip", manager));
+        for (String manager : LabSettings.MANAGERS) {
+            LabCommands.CommandResult ip = LabCommands.machine(site, List.of("ip", manager));
             if (ip.isWell()) {
                 any = true;
                 addresses.put(manager, ip.output().strip());
-                LabCommands.Ran nodes = on(manager, "node", "ls");
+                LabCommands.CommandResult nodes = on(manager, "node", "ls");
                 if (nodes.isWell()) {
                     site.session().out().printf("%n%s", nodes.output());
-                    LabCommands.Ran services = on(manager, "service", "ls");
+                    LabCommands.CommandResult services = on(manager, "service", "ls");
                     site.session().out().printf("%n%s", services.output());
                     return services.isWell() ? 0 : 1;
                 }
@@ -295,7 +295,7 @@ final class Lab {
         List<String> there = LabCommands.must(LabCommands.machine(site, List.of("ls", "-q")), "listing the machines")
                 .lines()
                 .map(String::strip)
-                .filter(LabSite.machines()::contains)
+                .filter(LabSettings.machines()::contains)
                 .toList();
         if (!there.isEmpty()) {
             List<String> words = new ArrayList<>(List.of("rm", "-f", "-y"));

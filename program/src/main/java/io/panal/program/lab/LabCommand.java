@@ -35,12 +35,12 @@ public final class LabCommand implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<String> words = arguments.operands();
-        LabSite site = LabSite.of(arguments, session);
+        LabSettings site = LabSettings.of(arguments, session);
         return switch (words.isEmpty() ? "" : words.getFirst()) {
             case "" -> new Lab(site).make();
             case "challenge" -> Challenge.run(site);
-            case "stop" -> new Power(site).stop();
-            case "start" -> new Power(site).start();
+            case "stop" -> new LabPower(site).stop();
+            case "start" -> new LabPower(site).start();
             case "status" -> new Lab(site).status();
             case "rm", "remove", "down" -> new Lab(site).remove();
             case "registry" -> RegistryProcess.serve(words);

@@ -19,7 +19,7 @@ final class LabCommands {
 
     /// @param status exit status of the command
     /// @param output both output streams, in their order
-    record Ran(int status, String output) {
+    record CommandResult(int status, String output) {
         boolean isWell() {
             return status == 0;
         }
@@ -28,7 +28,7 @@ final class LabCommands {
     private LabCommands() {}
 
     /// Runs `panal machine ...` on this host.
-    static Ran machine(LabSite site, List<String> words) {
+    static CommandResult machine(LabSettings site, List<String> words) {
         List<String> line = new java.util.ArrayList<>(List.of("machine"));
         line.addAll(words);
         line.addAll(List.of("--storage-path", site.storage().toString()));
@@ -36,7 +36,7 @@ final class LabCommands {
     }
 
     /// Runs a docker command on a machine's daemon.
-    static Ran docker(LabSite site, String machine, String address, String... words) {
+    static CommandResult docker(LabSettings site, String machine, String address, String... words) {
         return run(
                 site,
                 List.of(words),
@@ -50,7 +50,7 @@ final class LabCommands {
     }
 
     /// The output of a command that must succeed.
-    static String must(Ran ran, String what) throws CommandFailure {
+    static String must(CommandResult ran, String what) throws CommandFailure {
         if (!ran.isWell()) {
             throw CommandFailure.because(
                     "%s failed:\n%s".formatted(what, ran.output().strip()));
@@ -58,7 +58,7 @@ final class LabCommands {
         return ran.output();
     }
 
-    private static Ran run(LabSite site, List<String> words, Map<String, String> environment) {
+    private static CommandResult run(LabSettings site, List<String> words, Map<String, String> environment) {
         Map<String, String> all = new TreeMap<>(System.getenv());
         all.put("PANAL_HOME", site.home().toString());
         all.putAll(environment);
@@ -66,6 +66,6 @@ final class LabCommands {
         var print = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         int status =
                 new Cli(MORE).run(words, all, new Session.Streams(InputStream.nullInputStream(), print, print, false));
-        return new Ran(status, bytes.toString(StandardCharsets.UTF_8));
+        return new CommandResult(status, bytes.toString(StandardCharsets.UTF_8));
     }
 }

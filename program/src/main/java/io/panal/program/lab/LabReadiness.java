@@ -8,14 +8,14 @@ import java.util.function.Supplier;
 
 /// Waits until a machine's daemon answers and knows whether it is in a swarm. A machine that was just created or
 /// started, perhaps by an interrupted run of the lab, may need some time.
-record LabReadiness(Supplier<LabCommands.Ran> standing) {
+record LabReadiness(Supplier<LabCommands.CommandResult> standing) {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /// @throws CommandFailure if this takes too long, with the client's last message
     void await(String machine) throws CommandFailure {
         Deadline deadline = Deadline.after(TIMEOUT);
-        LabCommands.Ran ran = standing.get();
+        LabCommands.CommandResult ran = standing.get();
         while (!isSettled(ran) && !deadline.isOver()) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             ran = standing.get();
@@ -28,7 +28,7 @@ record LabReadiness(Supplier<LabCommands.Ran> standing) {
         }
     }
 
-    private static boolean isSettled(LabCommands.Ran ran) {
+    private static boolean isSettled(LabCommands.CommandResult ran) {
         return ran.isWell() && !ran.output().strip().equals("pending");
     }
 }

@@ -4,7 +4,7 @@ import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryException;
 import io.panal.images.client.Repository;
 import io.panal.images.manifest.Manifest;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.kernel.time.Stopwatch;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /// The lab's nginx image. The lab's mirror downloads it, or builds it from Debian's packages if no public registry
 /// answers.
-record NginxImage(LabSite site) {
+record NginxImage(LabSettings site) {
     private static final String NAME = "nginx";
     private static final String DESCRIPTION = "org.opencontainers.image.description";
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -26,7 +26,7 @@ record NginxImage(LabSite site) {
     /// @return the image's name for `service create`
     String fetch(Consumer<String> progress) throws IOException {
         try (RegistryClient client =
-                new RegistryClient("panal-lab", List.of(), List.of(site.mirror()), Outside.direct())) {
+                new RegistryClient("panal-lab", List.of(), List.of(site.mirror()), OutboundSettings.direct())) {
             Repository mirror =
                     client.mirrors(Reference.parse(NAME).taggedByDefault()).getFirst();
             Manifest image = manifest(mirror, progress);

@@ -25,7 +25,7 @@ public final class OfflineImage {
     public static void main(String[] words) throws IOException, InterruptedException {
         boolean _ = OpenSsl.use();
         if (isOffline()) {
-            var _ = DebianImages.nginx(LabSite.CACHE, System.out::println);
+            var _ = DebianImages.nginx(LabSettings.CACHE, System.out::println);
         }
     }
 

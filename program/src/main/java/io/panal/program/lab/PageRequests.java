@@ -9,12 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /// Requests the page from every machine's address, wherever the tasks run.
-record PageRequests(LabSite site, Map<String, String> addresses, Console console) {
+record PageRequests(LabSettings site, Map<String, String> addresses, Console console) {
     private static final int TIMEOUT_MILLIS = 10_000;
 
     void fetchAll() throws CommandFailure {
         console.step("8. Request the page from all six addresses");
-        for (String machine : LabSite.machines()) {
+        for (String machine : LabSettings.machines()) {
             String url = "http://%s:%d/".formatted(addresses.getOrDefault(machine, ""), Lab.PORT);
             console.command("curl " + url);
             try {
@@ -23,7 +23,7 @@ record PageRequests(LabSite site, Map<String, String> addresses, Console console
                 throw CommandFailure.because(
                         "%s does not serve the page (%s): %s\nTo find out why:  panal machine ssh %s docker service ps %s"
                                 .formatted(
-                                        machine, url, failed.getMessage(), LabSite.MANAGERS.getFirst(), Lab.SERVICE));
+                                        machine, url, failed.getMessage(), LabSettings.MANAGERS.getFirst(), Lab.SERVICE));
             }
         }
         console.done("every address serves the same page");

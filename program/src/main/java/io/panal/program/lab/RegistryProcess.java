@@ -4,7 +4,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.core.ProgressTimeout;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.mirror.PublicImages;
-import io.panal.images.mirror.Room;
+import io.panal.images.mirror.MirrorDiskLimits;
 import io.panal.images.registry.RegistryServer;
 import io.panal.kernel.crypto.OpenSsl;
 import io.panal.kernel.system.CommandLines;
@@ -27,7 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /// The lab's registry: a process on this host that outlives the command that started it.
-record RegistryProcess(LabSite site) {
+record RegistryProcess(LabSettings site) {
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
@@ -46,7 +46,7 @@ record RegistryProcess(LabSite site) {
                 RegistryServer _ = RegistryServer.start(
                         address,
                         directory,
-                        new PublicImages(client, LabSite.CACHE, Room.on(directory), InstantSource.system()))) {
+                        new PublicImages(client, LabSettings.CACHE, MirrorDiskLimits.on(directory), InstantSource.system()))) {
             new CountDownLatch(1).await();
             return 0;
         } catch (InterruptedException _) {
@@ -103,7 +103,7 @@ record RegistryProcess(LabSite site) {
     boolean isListening() {
         try (Socket socket = new Socket()) {
             socket.connect(
-                    new InetSocketAddress(site.address(), LabSite.REGISTRY_PORT), (int) CONNECT_TIMEOUT.toMillis());
+                    new InetSocketAddress(site.address(), LabSettings.REGISTRY_PORT), (int) CONNECT_TIMEOUT.toMillis());
             return true;
         } catch (IOException _) {
             return false;

@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /// Waits until the wanted number of tasks is running.
-record TaskWait(Function<String[], LabCommands.Ran> docker) {
+record TaskWait(Function<String[], LabCommands.CommandResult> docker) {
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
     /// Each look costs a TLS handshake on both sides, on processors that the machines need.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
@@ -17,7 +17,7 @@ record TaskWait(Function<String[], LabCommands.Ran> docker) {
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         String replicas = "";
         while (!timeout.isOver(replicas)) {
-            LabCommands.Ran ran = docker.apply(
+            LabCommands.CommandResult ran = docker.apply(
                     new String[] {"service", "ls", "--filter", "name=" + service, "--format", "{{.Replicas}}"});
             replicas = ran.isWell() ? ran.output().strip() : "";
             if (replicas.startsWith(tasks + "/" + tasks)) {

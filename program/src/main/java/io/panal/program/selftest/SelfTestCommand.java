@@ -170,7 +170,7 @@ public final class SelfTestCommand implements Subcommand.Action {
 
     /// Returns the daemon's data root; before its first start, the nearest existing parent.
     private static Path findDataRoot() throws IOException {
-        Configuration configuration = new Configuration.Asked(Map.of(), Optional.empty()).read();
+        Configuration configuration = new Configuration.CommandLine(Map.of(), Optional.empty()).read();
         Path directory = Path.of(configuration.text("data-root").orElse("/var/lib/panal"))
                 .toAbsolutePath();
         while (!Files.isDirectory(directory)) {

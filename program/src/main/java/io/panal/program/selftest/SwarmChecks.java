@@ -9,7 +9,7 @@ import io.panal.containers.fence.LeaseExpiry;
 import io.panal.core.access.Operation;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
-import io.panal.kernel.crypto.TrialHandshake;
+import io.panal.kernel.crypto.ColdStartHandshake;
 import io.panal.kernel.disk.Directories;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
@@ -122,7 +122,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
             try (Socket plain = cluster.connect(manager.address(), 443)) {
                 var trust = TlsContexts.trusting(Pem.certificates(manager.panal("route ca")));
                 SSLContext context = TlsContexts.of(Optional.empty(), trust);
-                return validatePage(requestPage(TrialHandshake.with(context, plain, HOST_NAME)));
+                return validatePage(requestPage(ColdStartHandshake.with(context, plain, HOST_NAME)));
             }
         });
     }

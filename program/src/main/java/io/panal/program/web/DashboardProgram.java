@@ -5,7 +5,7 @@ import io.panal.cli.command.Session;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.session.CommandFailure;
 import io.panal.web.cluster.DockerClient;
-import io.panal.web.http.Guard;
+import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.PageFiles;
 import io.panal.web.server.DashboardServer;
 import java.io.IOException;
@@ -42,7 +42,7 @@ public final class DashboardProgram {
 
     private static void greet(Session session, PageAddress entrance, int port, List<DaemonAddress> managers)
             throws IOException {
-        Guard.Tokens tokens = entrance.guard().tokens();
+        RequestAuthenticator.Tokens tokens = entrance.guard().tokens();
         String names =
                 String.join(", ", managers.stream().map(DaemonAddress::name).toList());
         session.out()

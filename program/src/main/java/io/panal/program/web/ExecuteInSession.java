@@ -27,7 +27,7 @@ record ExecuteInSession(Playground playground) implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        PlaySession chosen = Chosen.session(playground, arguments.operand(0));
+        PlaySession chosen = SessionLookup.session(playground, arguments.operand(0));
         boolean hasTerminal = StandardStreams.isTerminal(0) && StandardStreams.isTerminal(1);
         List<String> words =
                 arguments.operands().subList(2, arguments.operands().size());

@@ -4,8 +4,8 @@ import io.panal.cli.command.Arguments;
 import io.panal.client.session.CommandFailure;
 import io.panal.http.Tls;
 import io.panal.machines.store.MachineStorage;
-import io.panal.machines.tls.MachineAuthority;
-import io.panal.web.http.Guard;
+import io.panal.machines.tls.MachineCa;
+import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.JsonRecords;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,7 +21,7 @@ import java.util.Optional;
 /// The address of a page, and who may use it: everybody who has a link with a token.
 ///
 /// @param tls present if browsers reach the address through a network
-record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
+record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Optional<Tls> tls) {
     private static final int TOKEN_BYTES = 16;
 
     /// @param arguments the arguments with the option `listen`, and optionally `forwarded`, or `tlscert` and
@@ -51,13 +51,13 @@ record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
             return plain(address);
         }
         Tls tls = givenTls.isPresent() ? givenTls.orElseThrow() : certified(directory.resolve("tls"), address);
-        return new PageAddress(address, new Guard(tokens(directory), true), Optional.of(tls));
+        return new PageAddress(address, new RequestAuthenticator(tokens(directory), true), Optional.of(tls));
     }
 
     /// For browsers that connect to their own loopback; the guard refuses all others.
     private static PageAddress plain(InetSocketAddress address) {
         // Any user can take this port when the server has ended, and then gets the token from open pages.
-        return new PageAddress(address, new Guard(new Guard.Tokens(token(), token()), false), Optional.empty());
+        return new PageAddress(address, new RequestAuthenticator(new RequestAuthenticator.Tokens(token(), token()), false), Optional.empty());
     }
 
     /// The URL for a browser that has this token.
@@ -93,7 +93,7 @@ record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
 
     private static Tls certified(Path directory, InetSocketAddress address) throws IOException {
         Files.createDirectories(directory);
-        MachineAuthority.in(directory)
+        MachineCa.in(directory)
                 .certify(
                         Files.createDirectories(directory.resolve("server")),
                         "Panal play",
@@ -107,13 +107,13 @@ record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
     }
 
     /// Uses the previous tokens, so that links stay valid after a restart.
-    private static Guard.Tokens tokens(Path directory) throws IOException {
+    private static RequestAuthenticator.Tokens tokens(Path directory) throws IOException {
         Path file = directory.resolve("tokens.json");
         if (!Files.exists(file)) {
             MachineStorage.writeWhole(
-                    file, JsonRecords.JSON.writeValueAsString(new Guard.Tokens(token(), token())) + "\n");
+                    file, JsonRecords.JSON.writeValueAsString(new RequestAuthenticator.Tokens(token(), token())) + "\n");
         }
-        return JsonRecords.JSON.readValue(Files.readAllBytes(file), Guard.Tokens.class);
+        return JsonRecords.JSON.readValue(Files.readAllBytes(file), RequestAuthenticator.Tokens.class);
     }
 
     private static String token() {

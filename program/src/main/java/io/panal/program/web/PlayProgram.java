@@ -8,7 +8,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.text.Durations;
 import io.panal.machines.model.MachineLimits;
-import io.panal.web.play.Allowance;
+import io.panal.web.play.SessionLimits;
 import io.panal.web.play.Playground;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ public final class PlayProgram {
     public static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Playground playground = playground(arguments, session);
         if (arguments.operands().isEmpty()) {
-            return new Serving(playground, arguments, session).run();
+            return new ServePlayground(playground, arguments, session).run();
         }
         var sections = new CommandLine.Sections(List.of("Commands"), List.of(WORDS));
         return new CommandLine(arguments.usage(), sections, word -> find(word, playground))
@@ -51,7 +51,7 @@ public final class PlayProgram {
         }
         var share = MachineLimits.parse(arguments.text("cpus", ""), arguments.text("memory", ""), "")
                 .within(Runtime.getRuntime().availableProcessors());
-        var allowance = new Allowance(
+        var allowance = new SessionLimits(
                 count(arguments, "machines", "5"),
                 lifetime(arguments),
                 MachineLimits.parse("", "", arguments.text("disk-size", "8g")),

@@ -25,7 +25,7 @@ class AddressIT {
     private static final String ON_EDGES = " --constraint node.hostname!=one";
 
     private ThreeManagers swarm;
-    private Place place;
+    private MachineFixture place;
     private String address;
     private String daemonControl;
 
@@ -52,7 +52,7 @@ class AddressIT {
         swarm.close();
     }
 
-    private Ran panal(String line) {
+    private ProcessResult panal(String line) {
         return place.panal("one", line.split(" "));
     }
 

@@ -22,7 +22,7 @@ class AdministrationIT {
                     + "Please use \"docker swarm unlock\" to unlock it.\n";
 
     private ThreeManagers swarm;
-    private Place place;
+    private MachineFixture place;
 
     @BeforeAll
     void makeThreeManagers() throws Exception {
@@ -95,7 +95,7 @@ class AdministrationIT {
         place.machine("restart", machine).must();
     }
 
-    private Ran unlock(String machine, String key) {
+    private ProcessResult unlock(String machine, String key) {
         return place.inside(machine, "echo %s | docker swarm unlock 2>&1".formatted(key));
     }
 

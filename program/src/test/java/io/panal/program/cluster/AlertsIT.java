@@ -28,7 +28,7 @@ class AlertsIT {
 
     @Test
     void oneLostNodeIsOneMessageAlsoAcrossAChangeOfLeader() throws Exception {
-        try (Place place = Place.make()) {
+        try (MachineFixture place = MachineFixture.make()) {
             place.create("one", "two", "three", "lost");
             var address = new InetSocketAddress(place.host(), 0);
             HttpServer hooks = HttpServer.create(address, 0);
@@ -61,7 +61,7 @@ class AlertsIT {
         }
     }
 
-    private void lose(Place place) {
+    private void lose(MachineFixture place) {
         panal(place, "alert test chat").must();
         assertThat(about("/chat", "this is a test")).singleElement().asString().startsWith("{\"text\":");
 
@@ -104,7 +104,7 @@ class AlertsIT {
         assertThat(panal(place, "secret ls -q").must()).isEmpty();
     }
 
-    private static void form(Place place, ImageRegistry registry) {
+    private static void form(MachineFixture place, ImageRegistry registry) {
         place.docker("one", "swarm", "init").must();
         for (String machine : List.of("two", "three", "lost")) {
             String line = place.docker("one", "swarm", "join-token", machine.equals("lost") ? "worker" : "manager")
@@ -161,7 +161,7 @@ class AlertsIT {
         return bodies(path).stream().filter(body -> body.contains(words)).toList();
     }
 
-    private static Ran panal(Place place, String words) {
-        return Place.here(place.byNetwork("two"), List.of(words.split(" ")));
+    private static ProcessResult panal(MachineFixture place, String words) {
+        return MachineFixture.here(place.byNetwork("two"), List.of(words.split(" ")));
     }
 }

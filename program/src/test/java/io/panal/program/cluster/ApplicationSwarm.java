@@ -12,12 +12,12 @@ import java.util.Map;
 /// Three servers for a stack of `examples/apps`, and what an operator does to them.
 ///
 /// Only the first is a manager, so that its reboot leaves nobody who could replace its tasks meanwhile.
-record ApplicationSwarm(Place place, ImageRegistry registry) implements AutoCloseable {
+record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements AutoCloseable {
     static final List<String> MACHINES = List.of("one", "two", "three");
 
     /// @param images such as `library/mariadb:10.11`
     static ApplicationSwarm make(String... images) throws IOException {
-        Place place = Place.make();
+        MachineFixture place = MachineFixture.make();
         place.createWithDisks(MACHINES);
         var swarm = new ApplicationSwarm(place, ImageRegistry.in(place, images));
         swarm.panal("swarm init --advertise-addr " + place.address("one"));
@@ -50,7 +50,7 @@ record ApplicationSwarm(Place place, ImageRegistry registry) implements AutoClos
         for (String override : overrides) {
             words.addAll(List.of("-c", file.resolveSibling(override).toString()));
         }
-        Place.here(environment, words).must();
+        MachineFixture.here(environment, words).must();
     }
 
     /// The nodes on which a service's wanted tasks run.

@@ -18,7 +18,7 @@ class AttachableIT {
     private static final List<String> PLACES = List.of("manager-2", "worker-1", "worker-2");
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
 
     AttachableIT(Cluster cluster) {
         this.cluster = cluster;
@@ -43,20 +43,20 @@ class AttachableIT {
         return "guest-of-" + machine;
     }
 
-    private Ran run(String machine, String... options) {
+    private ProcessResult run(String machine, String... options) {
         List<String> words = new ArrayList<>(List.of("run", "-d", "--name", called(machine)));
         words.addAll(List.of(options));
         words.addAll(List.of(cluster.image("busybox"), "sleep", "600"));
         return place.docker(machine, words.toArray(String[]::new));
     }
 
-    private Ran inside(String machine, String... words) {
+    private ProcessResult inside(String machine, String... words) {
         List<String> all = new ArrayList<>(List.of("exec", called(machine)));
         all.addAll(List.of(words));
         return place.docker(machine, all.toArray(String[]::new));
     }
 
-    private Ran ping(String machine, String name) {
+    private ProcessResult ping(String machine, String name) {
         return inside(machine, "ping", "-c", "1", "-W", "2", name);
     }
 

@@ -16,7 +16,7 @@ class BadInputIT {
     private static final String PORT = "8099";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
     private String daemon = "";
 
     BadInputIT(Cluster cluster) {
@@ -96,10 +96,10 @@ class BadInputIT {
         try {
             cluster.docker("service", "create", "-d", "--name", "one", "-p", PORT + ":80", image, "sleep", "1000")
                     .must();
-            Ran again = cluster.docker("service", "create", "-d", "--name", "one", image);
+            ProcessResult again = cluster.docker("service", "create", "-d", "--name", "one", image);
             assertThat(again.status()).isEqualTo(1);
             assertThat(again.err()).contains("name conflicts with an existing object");
-            Ran taken = cluster.docker("service", "create", "-d", "--name", "two", "-p", PORT + ":80", image);
+            ProcessResult taken = cluster.docker("service", "create", "-d", "--name", "two", "-p", PORT + ":80", image);
             assertThat(taken.status()).isEqualTo(1);
             assertThat(taken.err()).contains("port '" + PORT + "' is already in use by service 'one'");
             assertThat(wire().post("/v1.44/services/create", """
@@ -157,7 +157,7 @@ class BadInputIT {
             swarm leave                                 | You are attempting to leave the swarm on a node that is participating as a manager
             """)
     void isToldByWhateverClient(String words, String text) {
-        Ran ran = place.docker(
+        ProcessResult ran = place.docker(
                 "manager-1", words.replace("IMAGE", cluster.image("busybox")).split(" "));
         assertThat(ran.status()).as(ran.said()).isEqualTo(1);
         assertThat(ran.err()).contains(text).doesNotContain("Exception").doesNotContain("\tat ");
@@ -184,7 +184,7 @@ class BadInputIT {
             swarm leave                                 | Error response from daemon: You are attempting to leave the swarm on a node that is participating as a manager. The only way to restore a swarm that has lost consensus is to reinitialize it with `--force-new-cluster`. Use `--force` to suppress this message.
             """)
     void isToldInDockersWords(String words, String text) {
-        Ran ran = place.panal(
+        ProcessResult ran = place.panal(
                 "manager-1", words.replace("IMAGE", cluster.image("busybox")).split(" "));
         assertThat(ran.status()).as(ran.said()).isEqualTo(1);
         assertThat(ran.err().strip().replaceAll("\\b[a-z0-9]{25}\\b", "ID")).isEqualTo(text);

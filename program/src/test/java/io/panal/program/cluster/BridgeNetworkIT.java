@@ -19,7 +19,7 @@ class BridgeNetworkIT {
     private static final String SERVE = "mkdir -p /w && hostname >/w/index.html && exec httpd -f -p 80 -h /w";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
     private final int port;
     private final List<String> containers = new ArrayList<>();
 
@@ -47,7 +47,7 @@ class BridgeNetworkIT {
                 .isEmpty();
     }
 
-    private Ran docker(String... words) {
+    private ProcessResult docker(String... words) {
         return place.docker(HOST, words);
     }
 
@@ -59,7 +59,7 @@ class BridgeNetworkIT {
         docker(words.toArray(String[]::new)).must();
     }
 
-    private Ran ping(String from, String to) {
+    private ProcessResult ping(String from, String to) {
         return docker("exec", from, "ping", "-c", "1", "-W", "2", to);
     }
 

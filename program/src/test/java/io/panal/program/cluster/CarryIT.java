@@ -34,14 +34,14 @@ class CarryIT {
             """;
 
     private MachineDocker docker;
-    private Place place;
+    private MachineFixture place;
     private ImageRegistry registry;
     private String image;
 
     @BeforeAll
     void start() throws Exception {
         docker = MachineDocker.fetch();
-        place = Place.make();
+        place = MachineFixture.make();
         place.create("one", "two");
         registry = ImageRegistry.in(place, "busybox");
         image = registry.image("busybox");
@@ -64,7 +64,7 @@ class CarryIT {
         place.close();
     }
 
-    private Ran panal(String line) {
+    private ProcessResult panal(String line) {
         return place.panal("one", line.split(" "));
     }
 
@@ -86,7 +86,7 @@ class CarryIT {
     /// A service without an image starts nothing while the leader does not know yet.
     private void awaitRefusal(String volume, String servers) {
         Eventually.asserted(() -> {
-            Ran created = panal(
+            ProcessResult created = panal(
                     "service create -d --name probe --mode global --no-resolve-image --mount src=%s,dst=/data %s-absent"
                             .formatted(volume, image));
             panal("service rm probe");
@@ -94,7 +94,7 @@ class CarryIT {
         });
     }
 
-    private Ran service(String name, String options) {
+    private ProcessResult service(String name, String options) {
         return panal(
                 "service create -d --stop-signal KILL --name %s %s %s sleep 100000".formatted(name, options, image));
     }
@@ -110,7 +110,7 @@ class CarryIT {
         Eventually.is("the rows", rows, () -> on("two", "xargs <" + PANAL + volume + "/_data/rows"));
     }
 
-    private static void assertRefused(Ran ran, String... words) {
+    private static void assertRefused(ProcessResult ran, String... words) {
         assertThat(ran.err()).as(ran.line()).contains(words);
         assertThat(ran.status()).as(ran.line()).isNotZero();
     }
@@ -119,7 +119,7 @@ class CarryIT {
     void aDatabaseKeepsItsRowsThereAndBackAndThereAgain() throws IOException {
         String file = Files.writeString(place.storage().resolve("shop.yml"), STACK.formatted(image))
                 .toString();
-        Supplier<Ran> deploy = () -> place.docker("one", "stack", "deploy", "-c", file, "shop");
+        Supplier<ProcessResult> deploy = () -> place.docker("one", "stack", "deploy", "-c", file, "shop");
         fill("one", "shop_db");
         fill("two", "shop_db");
         on("two", "docker run -d --name db --network none -v shop_db:/data " + image + " sleep 100000");
@@ -273,7 +273,7 @@ class CarryIT {
 
             for (String side : List.of(PANAL, DOCKER)) {
                 String line = "volume carry --node two " + (side.equals(DOCKER) ? "--back " : "") + names;
-                Future<Ran> rival = threads.submit(() -> panal(line));
+                Future<ProcessResult> rival = threads.submit(() -> panal(line));
                 String said = panal(line).must() + "\n" + rival.get().must();
                 assertThat(said.lines().filter(each -> each.contains("is now")))
                         .isNotEmpty()
@@ -290,7 +290,7 @@ class CarryIT {
         fill("one", "late");
         on("one", "kill -STOP $(cat /run/docker.pid)");
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<Ran> carry = threads.submit(() -> panal("volume carry --node one late"));
+            Future<ProcessResult> carry = threads.submit(() -> panal("volume carry --node one late"));
             service("fresh", "--constraint node.hostname==one --mount src=fresh,dst=/data")
                     .must();
             awaitTasks("fresh", "one:Running");

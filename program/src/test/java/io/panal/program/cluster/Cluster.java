@@ -19,16 +19,16 @@ final class Cluster implements AutoCloseable {
             Stream.concat(MANAGERS.stream(), WORKERS.stream()).toList();
 
     private final AtomicInteger ports = new AtomicInteger(8100);
-    private final Place place;
+    private final MachineFixture place;
     private final ImageRegistry registry;
 
-    private Cluster(Place place, ImageRegistry registry) {
+    private Cluster(MachineFixture place, ImageRegistry registry) {
         this.place = place;
         this.registry = registry;
     }
 
     static Cluster make() throws IOException {
-        Place place = Place.make();
+        MachineFixture place = MachineFixture.make();
         try {
             place.createWithDisks(MACHINES);
             ImageRegistry registry = ImageRegistry.in(place, "busybox", "nginx");
@@ -60,7 +60,7 @@ final class Cluster implements AutoCloseable {
         return docker("swarm", "join-token", "-q", role).must();
     }
 
-    Place place() {
+    MachineFixture place() {
         return place;
     }
 
@@ -75,12 +75,12 @@ final class Cluster implements AutoCloseable {
     }
 
     /// Runs the docker client on the first manager that answers.
-    Ran docker(String... words) {
+    ProcessResult docker(String... words) {
         return place.docker(manager(), words);
     }
 
     /// Asks the API of the same manager with panal's client, which starts no process.
-    Ran panal(String... words) {
+    ProcessResult panal(String... words) {
         return place.panal(manager(), words);
     }
 

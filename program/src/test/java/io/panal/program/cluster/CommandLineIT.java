@@ -45,7 +45,7 @@ class CommandLineIT {
     private static final String BETWEEN_WORDS = " (?![^{]*}})";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
     private final boolean isOld;
 
     CommandLineIT(Cluster cluster) {
@@ -200,8 +200,8 @@ class CommandLineIT {
     /// recorded one have other words and columns, so only the exit code is compared.
     private void showSame(String... words) {
         Eventually.asserted(() -> {
-            Ran docker = place.docker(MANAGER, words);
-            Ran panal = place.panal(MANAGER, words);
+            ProcessResult docker = place.docker(MANAGER, words);
+            ProcessResult panal = place.panal(MANAGER, words);
             if (isOld) {
                 assertThat(panal.isWell()).isEqualTo(docker.isWell());
                 return;
@@ -249,7 +249,7 @@ class CommandLineIT {
 
     @Test
     void endsQuietlyWhenNobodyReadsOn() {
-        Ran ran = Commands.run(
+        ProcessResult ran = Commands.run(
                 place.surroundings(MANAGER),
                 List.of(
                         "bash",
@@ -278,7 +278,7 @@ class CommandLineIT {
     void anInterruptedCreateLeavesTheService() {
         String name = "left-alone";
         try {
-            Ran ran = Commands.run(
+            ProcessResult ran = Commands.run(
                     place.surroundings(MANAGER),
                     List.of(
                             "timeout",

@@ -16,17 +16,17 @@ final class Commands {
 
     private Commands() {}
 
-    static Ran run(String... words) {
+    static ProcessResult run(String... words) {
         return run(Map.of(), List.of(words));
     }
 
     /// @param environment additional variables
-    static Ran run(Map<String, String> environment, List<String> words) {
+    static ProcessResult run(Map<String, String> environment, List<String> words) {
         return run(environment, words, TIMEOUT);
     }
 
     /// @param timeout the time limit; after that the program is killed and the test fails
-    static Ran run(Map<String, String> environment, List<String> words, Duration timeout) {
+    static ProcessResult run(Map<String, String> environment, List<String> words, Duration timeout) {
         String line = String.join(" ", words);
         try {
             Path out = Files.createTempFile("panal-it-", ".out");
@@ -43,7 +43,7 @@ final class Commands {
                     throw new AssertionError("%s has not ended after %d s:%n%s%s"
                             .formatted(line, timeout.toSeconds(), Files.readString(out), Files.readString(err)));
                 }
-                return new Ran(line, process.exitValue(), Files.readString(out), Files.readString(err));
+                return new ProcessResult(line, process.exitValue(), Files.readString(out), Files.readString(err));
             } finally {
                 Files.delete(out);
                 Files.delete(err);

@@ -32,14 +32,14 @@ class ComposeMigrationIT {
             """;
 
     private final List<String> rows = new ArrayList<>();
-    private Place place;
+    private MachineFixture place;
     private ImageRegistry registry;
     private String description;
 
     @BeforeAll
     void startProject() throws IOException {
         MachineDocker docker = MachineDocker.fetch();
-        place = Place.make();
+        place = MachineFixture.make();
         place.create("one");
         registry = ImageRegistry.in(place, "library/postgres:15", "busybox");
         docker.start(place, "one");
@@ -55,11 +55,11 @@ class ComposeMigrationIT {
     @AfterAll
     void remove() {
         Optional.ofNullable(registry).ifPresent(ImageRegistry::close);
-        Optional.ofNullable(place).ifPresent(Place::close);
+        Optional.ofNullable(place).ifPresent(MachineFixture::close);
     }
 
-    private Ran attempt(String script) {
-        Ran ran = place.inside("one", "set -e; cd /root; " + script);
+    private ProcessResult attempt(String script) {
+        ProcessResult ran = place.inside("one", "set -e; cd /root; " + script);
         System.out.printf("$ %s%n%s", script, ran.said());
         return ran;
     }
@@ -69,7 +69,7 @@ class ComposeMigrationIT {
     }
 
     private String expectRefusal(String script) {
-        Ran ran = attempt(script);
+        ProcessResult ran = attempt(script);
         assertThat(ran.status()).as(ran.said()).isOne();
         return ran.said();
     }
@@ -81,7 +81,7 @@ class ComposeMigrationIT {
     }
 
     private void killAfter(String command, String output) {
-        Ran ran = attempt(
+        ProcessResult ran = attempt(
                 ": >log; %s >log 2>&1 & until grep -q '%s' log; do kill -0 $!; sleep 0.05; done; kill -9 $!; wait $!"
                         .formatted(command, output));
         assertThat(ran.status()).as(run("cat log")).isEqualTo(137);

@@ -32,7 +32,7 @@ class CopiedProgramIT {
             Files.writeString(place.resolve("copy/commit"), "c0ffee1\n");
 
             for (String state : new String[] {"removed", "present"}) {
-                Ran ran = Commands.run(
+                ProcessResult ran = Commands.run(
                         "unshare", "--net", "--mount", "sh", "-c", DAEMON, "sh", place.toString(), original, state);
 
                 assertThat(ran.must().lines()).as(state).containsExactly("c0ffee1", place + "/copy/lib");

@@ -24,11 +24,11 @@ final class CountingClient implements AutoCloseable {
 
     /// @param request writes the row with this number, and reads it back
     /// @param stored reads the numbers of all rows
-    CountingClient(IntFunction<Ran> request, Supplier<List<String>> stored) {
+    CountingClient(IntFunction<ProcessResult> request, Supplier<List<String>> stored) {
         this.stored = stored;
         thread = Thread.ofPlatform().daemon().start(() -> {
             for (int row = 1; row <= MOST_ROWS && !isClosed; row++) {
-                Ran ran = request.apply(row);
+                ProcessResult ran = request.apply(row);
                 boolean _ = ran.isWell() ? acknowledged.add(Integer.toString(row)) : failures.add(ran.said());
                 LockSupport.parkNanos(PAUSE.toNanos());
             }

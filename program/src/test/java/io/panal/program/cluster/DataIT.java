@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @OnSharedCluster
 class DataIT {
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
     private final String name;
 
     DataIT(Cluster cluster) {

@@ -30,7 +30,7 @@ class DecisionsIT {
             """;
 
     private ThreeManagers managers;
-    private Place place;
+    private MachineFixture place;
     private String address;
     private String failover;
     private String logs;
@@ -127,10 +127,10 @@ class DecisionsIT {
                 .must();
         Map<String, String> otto = Map.of("DOCKER_CONFIG", home.toString(), "DOCKER_CONTEXT", "otto");
 
-        Eventually.asserted(() -> assertThat(Place.here(otto, List.of("events")).must())
+        Eventually.asserted(() -> assertThat(MachineFixture.here(otto, List.of("events")).must())
                 .contains("service/bank_idle", "node/one")
                 .doesNotContain("shop"));
-        assertThat(Place.here(otto, List.of("events", "shop")).err()).contains("no services and no events");
+        assertThat(MachineFixture.here(otto, List.of("events", "shop")).err()).contains("no services and no events");
     }
 
     @Test

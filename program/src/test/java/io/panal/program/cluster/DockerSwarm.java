@@ -13,14 +13,14 @@ import java.util.UUID;
 /// Three servers on which Docker's swarm runs the stacks `blog`, `notes` and `edge`. Panal is in no swarm yet.
 ///
 /// @param password the content of WordPress's secrets
-record DockerSwarm(Place place, ImageRegistry registry, String password) implements AutoCloseable {
+record DockerSwarm(MachineFixture place, ImageRegistry registry, String password) implements AutoCloseable {
     static final List<String> MACHINES = List.of("one", "two", "three");
     private static final String TRAEFIK = "/var/cache/panal/traefik";
 
     static DockerSwarm make() throws IOException {
         MachineDocker docker = MachineDocker.fetch();
         Commands.run("../setup/test-program", "traefik", TRAEFIK).must();
-        Place place = Place.make();
+        MachineFixture place = MachineFixture.make();
         place.create(MACHINES.toArray(String[]::new));
         MACHINES.forEach(machine -> docker.start(place, machine, "--insecure-registry", place.cidr()));
         return new DockerSwarm(
@@ -68,7 +68,7 @@ record DockerSwarm(Place place, ImageRegistry registry, String password) impleme
     }
 
     /// Restarts Panal's daemons with the permission to open Docker's firewall, which the package gives.
-    static void openFirewalls(Place place, List<String> machines) {
+    static void openFirewalls(MachineFixture place, List<String> machines) {
         for (String machine : machines) {
             place.inside(machine, """
                     touch /etc/panal/open-firewall
@@ -80,12 +80,12 @@ record DockerSwarm(Place place, ImageRegistry registry, String password) impleme
     }
 
     /// Runs a script on the manager.
-    Ran on(String script) {
+    ProcessResult on(String script) {
         return place.inside("one", "cd /root; " + script);
     }
 
     /// A page with its headers, from whichever proxy the first server has.
-    Ran get(String address) {
+    ProcessResult get(String address) {
         return Commands.run(
                 "curl",
                 "-sSfki",

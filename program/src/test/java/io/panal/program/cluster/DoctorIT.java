@@ -17,7 +17,7 @@ class DoctorIT {
     private static final String WELL = "The networks of 5 nodes have no differences.";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
 
     DoctorIT(Cluster cluster) {
         this.cluster = cluster;
@@ -33,7 +33,7 @@ class DoctorIT {
         awaitWell(cluster.leader());
     }
 
-    private Ran doctor(String machine, String... more) {
+    private ProcessResult doctor(String machine, String... more) {
         List<String> words = new ArrayList<>(List.of("network", "doctor"));
         words.addAll(List.of(more));
         return place.panal(machine, words.toArray(String[]::new));
@@ -60,7 +60,7 @@ class DoctorIT {
         String asked = Cluster.otherManager(cluster.leader());
         awaitWell(asked);
         String before = reported();
-        Ran seen = Eventually.holds(
+        ProcessResult seen = Eventually.holds(
                 "what differs",
                 () -> {
                     place.inside(BROKEN, command);
@@ -82,7 +82,7 @@ class DoctorIT {
         String asked = cluster.leader();
         place.machine("kill", STOPPED).must();
         Eventually.asserted(() -> {
-            Ran ran = doctor(asked);
+            ProcessResult ran = doctor(asked);
             assertThat(ran.isWell()).isFalse();
             assertThat(ran.err()).contains("node " + STOPPED + " did not respond: it is down");
         });
@@ -92,7 +92,7 @@ class DoctorIT {
 
     @Test
     void aWorkerLooksAtItselfAndSaysSo() {
-        Ran ran = doctor(BROKEN);
+        ProcessResult ran = doctor(BROKEN);
         assertThat(ran.must().strip()).isEqualTo("The networks of worker-1 have no differences.");
         assertThat(ran.err()).contains("it checked only its own networks");
         assertThat(doctor(BROKEN, "--node", STOPPED).err()).contains("run this command on a manager");

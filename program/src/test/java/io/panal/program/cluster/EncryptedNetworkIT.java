@@ -15,7 +15,7 @@ class EncryptedNetworkIT {
             "while sleep 1; do echo beat; done | nc %s 7000 | while read word; do echo $word; done";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
 
     EncryptedNetworkIT(Cluster cluster) {
         this.cluster = cluster;

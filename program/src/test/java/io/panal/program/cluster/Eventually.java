@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /// Waits for conditions.
 final class Eventually {
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
-    /// Each check costs the tested system something, also one that asks the API as [Place#panal] does.
+    /// Each check costs the tested system something, also one that asks the API as [MachineFixture#panal] does.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private Eventually() {}

@@ -12,7 +12,7 @@ class ExtensionsIT {
     private static final String OTHER = "db";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
 
     ExtensionsIT(Cluster cluster) {
         this.cluster = cluster;
@@ -25,7 +25,7 @@ class ExtensionsIT {
         cluster.remove(OTHER);
     }
 
-    private Ran create(String name, String command, String... options) {
+    private ProcessResult create(String name, String command, String... options) {
         String[] words = new String[options.length + 9];
         System.arraycopy(new String[] {"service", "create", "-d", "--name", name}, 0, words, 0, 5);
         System.arraycopy(options, 0, words, 5, options.length);
@@ -104,7 +104,7 @@ class ExtensionsIT {
     @Test
     void whatIsAskedOfHostsIsGivenOnceItIsAllowed() {
         String wishes = "io.panal.host={\"Privileged\":true,\"ShmSize\":16777216}";
-        Ran refused = create(NAME, "true", "--label", wishes);
+        ProcessResult refused = create(NAME, "true", "--label", wishes);
         assertThat(refused.err()).contains("type: panal swarm update --allow privileged");
 
         place.panal(Cluster.MACHINES.getFirst(), "swarm", "update", "--allow", "privileged")

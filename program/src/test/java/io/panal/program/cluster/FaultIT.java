@@ -23,7 +23,7 @@ class FaultIT {
     private static final String NAME = "kept";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
 
     FaultIT(Cluster cluster) {
         this.cluster = cluster;
@@ -80,9 +80,9 @@ class FaultIT {
                 .toList();
         Path content = Files.writeString(place.storage().resolve("burst"), "content");
         CountDownLatch begun = new CountDownLatch(6);
-        List<Callable<Ran>> requests = IntStream.range(0, 30)
-                .<Callable<Ran>>mapToObj(number -> () -> {
-                    Ran ran = place.docker(
+        List<Callable<ProcessResult>> requests = IntStream.range(0, 30)
+                .<Callable<ProcessResult>>mapToObj(number -> () -> {
+                    ProcessResult ran = place.docker(
                             others.get(number % others.size()),
                             "config",
                             "create",
@@ -93,10 +93,10 @@ class FaultIT {
                 })
                 .toList();
         try (ExecutorService four = Executors.newFixedThreadPool(4)) {
-            List<Future<Ran>> running = requests.stream().map(four::submit).toList();
+            List<Future<ProcessResult>> running = requests.stream().map(four::submit).toList();
             begun.await();
             place.inside(leader, toDaemon("KILL")).must();
-            for (Future<Ran> each : running) {
+            for (Future<ProcessResult> each : running) {
                 each.get().must();
             }
         }

@@ -38,7 +38,7 @@ class FenceIT {
     private final AtomicLong ids = new AtomicLong();
     private final List<Thread> clients = new ArrayList<>();
     private ThreeManagers swarm;
-    private Place place;
+    private MachineFixture place;
     private String device = "";
 
     @BeforeAll

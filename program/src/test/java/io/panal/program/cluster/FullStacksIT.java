@@ -42,7 +42,7 @@ class FullStacksIT {
     private static final String PROBE = """
             {"Name":"%s","Mode":{"Replicated":{"Replicas":0}},"TaskTemplate":{"ContainerSpec":{"Image":"a"}}}""";
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
     private int created;
 
     @Test

@@ -40,7 +40,7 @@ class GaleraIT {
     }
 
     /// Enters the client's container without the daemon, which may be restarting.
-    private Ran sql(String host, String statement) {
+    private ProcessResult sql(String host, String statement) {
         return swarm.place()
                 .inside(
                         "one",
@@ -124,7 +124,7 @@ class GaleraIT {
             var byPosition = new TreeMap<Long, String>();
             for (String machine : ApplicationSwarm.MACHINES) {
                 String line = Eventually.holds(
-                                "a position", () -> swarm.place().inside(machine, blocks[1]), Ran::isWell)
+                                "a position", () -> swarm.place().inside(machine, blocks[1]), ProcessResult::isWell)
                         .must();
                 byPosition.put(Long.valueOf(line.substring(line.lastIndexOf(':') + 1)), machine);
             }

@@ -25,7 +25,7 @@ class GuideIT {
     private static final Pattern REPEATABLE = Pattern.compile(
             "docker ((node|service) (ls|ps|inspect|logs)|swarm join-token|node (update|promote|demote))\\b.*");
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
     private boolean isTurnOfDocker;
 
     @AfterEach
@@ -51,7 +51,7 @@ class GuideIT {
                 + Guide.script(page.subList(end, page.size()), place.storage(), this::inPlace);
         Path file = Files.writeString(place.storage().resolve("guide.sh"), script);
 
-        Ran ran = Commands.run(environment(), List.of("bash", file.toString()), TIMEOUT);
+        ProcessResult ran = Commands.run(environment(), List.of("bash", file.toString()), TIMEOUT);
 
         assertThat(ran.must())
                 .contains("$ docker node ls")

@@ -32,7 +32,7 @@ class HttpsIT {
     private static final List<String> MACHINES = List.of("a", "b", "c");
     private static final String HAPROXY = "pgrep -f '[-]db -f /run/panal/https/haproxy'";
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
     private final Path root = place.storage().resolve("root.pem");
     private Path programs;
 
@@ -64,7 +64,7 @@ class HttpsIT {
         create("web", "--replicas=2 --label=io.panal.https=web.test:8080").must();
         Files.writeString(
                 root,
-                Eventually.holds("the root", () -> panal("route ca"), Ran::isWell)
+                Eventually.holds("the root", () -> panal("route ca"), ProcessResult::isWell)
                         .out());
         awaitResponse("web.test", "/", "\"name\":\"web\"");
     }
@@ -84,21 +84,21 @@ class HttpsIT {
         }
     }
 
-    private Ran docker(String line) {
+    private ProcessResult docker(String line) {
         return place.docker("a", line.split(" "));
     }
 
-    private Ran panal(String line) {
+    private ProcessResult panal(String line) {
         return place.panal("a", line.split(" "));
     }
 
-    private Ran create(String name, String options) {
+    private ProcessResult create(String name, String options) {
         return docker(
                 "service create -d --no-resolve-image --name=%1$s --env=NAME=%1$s --mount=type=bind,src=/usr,dst=/usr,ro %2$s web %3$s /web.js"
                         .formatted(name, options, Commands.require("node")));
     }
 
-    private Ran curl(String machine, Path authority, String url, String... options) {
+    private ProcessResult curl(String machine, Path authority, String url, String... options) {
         List<String> words = new ArrayList<>(List.of(
                 "curl",
                 "-sS",
@@ -325,13 +325,13 @@ class HttpsIT {
     }
 
     /// Posts to all nodes without a pause, on kept connections and on new ones; some requests take a second.
-    private final class Load implements AutoCloseable {
+    private final class LoadGenerator implements AutoCloseable {
         private final List<Thread> threads = new ArrayList<>();
         private final List<String> failures = new CopyOnWriteArrayList<>();
         private final AtomicInteger answered = new AtomicInteger();
         private volatile boolean isOver;
 
-        Load() {
+        LoadGenerator() {
             for (String machine : MACHINES) {
                 String address = place.address(machine);
                 threads.add(Thread.startVirtualThread(() -> ask(address, "/slow=10", 50)));
@@ -379,7 +379,7 @@ class HttpsIT {
                 "the tasks",
                 replicas + "/" + replicas,
                 () -> panal("service ls -f name=web --format {{.Replicas}}").must());
-        try (var _ = new Load()) {
+        try (var _ = new LoadGenerator()) {
             // The new tasks have another port, and the only one starts more slowly than HAProxy repeats a refused
             // connection.
             docker(
@@ -410,7 +410,7 @@ class HttpsIT {
 
     @Test
     void webSocketsSurviveNewRoutesARenewalAndRestartsOfDaemons() throws IOException {
-        try (var _ = new Load();
+        try (var _ = new LoadGenerator();
                 var older = new TlsClient(place.address("b"), "web.test", root).upgraded();
                 var newer = new TlsClient(place.address("c"), "web.test", root).upgraded()) {
             Supplier<List<String>> processes = () -> MACHINES.stream()
@@ -440,7 +440,7 @@ class HttpsIT {
             }
             create("long", "--label=io.panal.https=long.test:8080").must();
             awaitResponse("long.test", "/held", "held 0");
-            Map<String, CompletableFuture<Ran>> held = Stream.of("b", "c")
+            Map<String, CompletableFuture<ProcessResult>> held = Stream.of("b", "c")
                     .collect(Collectors.toMap(
                             machine -> machine,
                             machine -> CompletableFuture.supplyAsync(

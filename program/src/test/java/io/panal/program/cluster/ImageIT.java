@@ -20,7 +20,7 @@ class ImageIT {
     private static final String NAME = "pulled";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
 
     ImageIT(Cluster cluster) {
         this.cluster = cluster;
@@ -139,7 +139,7 @@ class ImageIT {
                 context.resolve("Dockerfile"), "FROM %s%nCOPY layer /layer%n".formatted(cluster.image("busybox")));
         place.docker("manager-2", "build", "-t", image, context.toString()).must();
 
-        Ran created = place.docker(
+        ProcessResult created = place.docker(
                 "manager-2", "service", "create", "-d", "--name", NAME, "--mode", "global", image, "sleep", "1000");
 
         created.must();
@@ -184,7 +184,7 @@ class ImageIT {
     @Test
     void aTaskWithoutItsImageIsRejectedWithTheReason() {
         String missing = cluster.image("none") + ":9";
-        Ran ran = cluster.docker("service", "create", "-d", "--name", NAME, missing);
+        ProcessResult ran = cluster.docker("service", "create", "-d", "--name", NAME, missing);
         ran.must();
         assertThat(ran.err()).contains("image %s could not be accessed on a registry to record".formatted(missing));
         Eventually.holds(

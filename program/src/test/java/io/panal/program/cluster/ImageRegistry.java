@@ -2,7 +2,7 @@ package io.panal.program.cluster;
 
 import io.panal.images.client.RegistryClient;
 import io.panal.images.debian.DebianImages;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.images.registry.RegistryServer;
@@ -21,11 +21,11 @@ record ImageRegistry(RegistryServer server, String host) implements AutoCloseabl
     /// The place must have a machine, because only then this host has its address.
     ///
     /// @param names such as `nginx`; machines pull `library/postgres:15` as `postgres:15`
-    static ImageRegistry in(Place place, String... names) throws IOException {
+    static ImageRegistry in(MachineFixture place, String... names) throws IOException {
         var address = new InetSocketAddress(place.host(), PORT);
         var registry =
                 new ImageRegistry(RegistryServer.start(address, place.storage().resolve("registry")), place.host());
-        try (var client = new RegistryClient("panal-it", List.of(), List.of(), Outside.direct())) {
+        try (var client = new RegistryClient("panal-it", List.of(), List.of(), OutboundSettings.direct())) {
             for (String name : names) {
                 Reference made = Reference.parse(name).taggedByDefault();
                 DebianImages.push(

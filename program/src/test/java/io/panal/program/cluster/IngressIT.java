@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class IngressIT {
     private static final String SERVE = "mkdir /www; hostname >/www/index.html; exec httpd -f -h /www";
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
 
     @AfterEach
     void clear() {

@@ -21,7 +21,7 @@ class InterruptedLabIT extends OnOneLab {
     @Test
     @Order(1)
     void aLabThatCannotBeFinishedSaysWhyAndHowToGoOn() throws Exception {
-        Ran failed = lab("--cidr", place.network() + "1/29");
+        ProcessResult failed = lab("--cidr", place.network() + "1/29");
         assertThat(failed.status()).isEqualTo(1);
         assertThat(failed.err().lines())
                 .anyMatch(line -> line.contains("no free address"))
@@ -38,7 +38,7 @@ class InterruptedLabIT extends OnOneLab {
             interruptAt(moment);
         }
 
-        Ran ran = lab("--cidr", place.cidr());
+        ProcessResult ran = lab("--cidr", place.cidr());
 
         assertThat(ran.must()).contains("every address serves the same page").contains("The lab is ready");
         assertThat(ran.out()).contains("5. Join the workers").contains("6 already running");

@@ -39,7 +39,7 @@ class InviteIT {
             echo changed >/etc/default/panal
             """;
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
 
     @BeforeEach
     void make() throws IOException {
@@ -56,13 +56,13 @@ class InviteIT {
 
     @Test
     void aHostGetsThePackageAndJoinsByOneLineWhichCanBeRunAgain() {
-        Ran invited = place.panal("first", "swarm", "invite");
+        ProcessResult invited = place.panal("first", "swarm", "invite");
         String line = invited.must();
         assertThat(line.lines()).hasSize(1);
         // Not every host that tests run on has sudo, and who is root needs none.
         String asRoot = line.replace("| $(command -v sudo) sh", "| sh");
 
-        Ran joined = place.inside("fresh", asRoot);
+        ProcessResult joined = place.inside("fresh", asRoot);
 
         assertThat(joined.err()).contains("This node joined a swarm as a worker.", "panal: this host is node fresh");
         assertThat(joined.status()).isZero();
@@ -79,7 +79,7 @@ class InviteIT {
                         .map(String::strip))
                 .containsExactlyInAnyOrder("first Ready", "fresh Ready");
 
-        Ran again = place.inside("fresh", asRoot);
+        ProcessResult again = place.inside("fresh", asRoot);
         assertThat(again.err())
                 .contains("version 99:1.0+test is installed here", "this host is in the swarm already")
                 .doesNotContain("fetching");

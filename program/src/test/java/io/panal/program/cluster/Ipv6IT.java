@@ -15,7 +15,7 @@ class Ipv6IT {
     private static final String MANAGER = "fd00:6::1";
     private static final String WORKER = "fd00:6::2";
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
     private String image = "";
 
     @BeforeAll
@@ -112,7 +112,7 @@ class Ipv6IT {
         String token =
                 place.docker("both", "swarm", "join-token", "-q", "worker").must();
 
-        Ran refused = place.docker("six", "swarm", "join", "--token", token, "[%s]:2377".formatted(MANAGER));
+        ProcessResult refused = place.docker("six", "swarm", "join", "--token", token, "[%s]:2377".formatted(MANAGER));
 
         assertThat(refused.isWell()).isFalse();
         assertThat(refused.err())

@@ -22,7 +22,7 @@ class JavaToolsIT {
     private static final String MACHINE = "tools";
     private static final String JAVA = "eclipse-temurin:25-jre";
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
     private ImageRegistry mirror;
     private Path backend;
 

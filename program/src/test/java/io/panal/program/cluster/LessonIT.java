@@ -9,10 +9,10 @@ import io.panal.web.lesson.LessonCourse.Scripts;
 import io.panal.web.lesson.LessonCourse.Step;
 import io.panal.web.lesson.MachineShell;
 import io.panal.web.lesson.Script.Part;
-import io.panal.web.lesson.Tutor;
-import io.panal.web.lesson.Tutor.Verdict;
-import io.panal.web.play.Allowance;
-import io.panal.web.play.Mirror;
+import io.panal.web.lesson.CourseRunner;
+import io.panal.web.lesson.CourseRunner.Verdict;
+import io.panal.web.play.SessionLimits;
+import io.panal.web.play.RegistryMirror;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.Playground;
 import io.panal.web.server.LessonMachines;
@@ -48,10 +48,10 @@ class LessonIT {
     void eachCheckSeesWhetherItsStepIsDone() throws Exception {
         Path home = Distribution.launcher().getParent();
         Path directory = Scratch.directory("lesson-");
-        var allowance = new Allowance(5, Duration.ofHours(1), MachineLimits.none(), MachineLimits.none(), 1);
+        var allowance = new SessionLimits(5, Duration.ofHours(1), MachineLimits.none(), MachineLimits.none(), 1);
         var playground = new Playground(directory, home, allowance, InstantSource.system());
         var courses = new Courses(List.of(Path.of("..", "examples", "lessons")));
-        try (var mirror = new Mirror(directory.resolve("images"), ImageRegistry.CACHE)) {
+        try (var mirror = new RegistryMirror(directory.resolve("images"), ImageRegistry.CACHE)) {
             playground.provide(mirror);
             PlaySession session = playground.add("lessons");
             try {
@@ -73,7 +73,7 @@ class LessonIT {
     }
 
     private static void follow(LessonCourse lesson, PlaySession session) throws IOException {
-        var tutor = new Tutor(lesson, new LessonMachines(session));
+        var tutor = new CourseRunner(lesson, new LessonMachines(session));
         tutor.equip();
         for (int step = 0; step < lesson.steps().size(); step++) {
             Scripts scripts = lesson.steps().get(step).scripts();
@@ -105,7 +105,7 @@ class LessonIT {
                     .lines()
                     .filter(line -> !solved.contains(essence(line)))
                     .collect(Collectors.joining("\n"));
-            MachineShell.Ran ran = shell.run(offered.group(2), "set -e\n" + commands);
+            MachineShell.ScriptResult ran = shell.run(offered.group(2), "set -e\n" + commands);
             assertThat(ran.status()).as("%s: %s", commands, ran.output()).isZero();
         }
     }

@@ -11,7 +11,7 @@ record MachineDocker(String script) {
     }
 
     /// Returns when Docker answers at `/run/docker.sock`.
-    void start(Place place, String machine, String... options) {
+    void start(MachineFixture place, String machine, String... options) {
         place.inside(machine, script + " start " + String.join(" ", options)).must();
     }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MachineIT {
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
 
     @BeforeAll
     void makeOne() {
@@ -71,7 +71,7 @@ class MachineIT {
     @Test
     void environmentPointsTheStockClientAtTheMachine() {
         String environment = place.machine("env", "--shell", "sh", "solo").must();
-        Ran ran = Commands.run("sh", "-c", environment + "\ndocker info --format '{{.Name}}'");
+        ProcessResult ran = Commands.run("sh", "-c", environment + "\ndocker info --format '{{.Name}}'");
         assertThat(ran.must()).isEqualTo("solo");
         assertThat(place.inside("solo", "docker info --format '{{.Name}}'").must())
                 .isEqualTo("solo");
@@ -80,7 +80,7 @@ class MachineIT {
 
     @Test
     void anEngineAnswersNobodyWithoutItsCertificate() {
-        Ran ran = Commands.run(
+        ProcessResult ran = Commands.run(
                 "curl", "-sk", "--max-time", "10", "https://%s:2376/version".formatted(place.address("solo")));
         assertThat(ran.isWell()).isFalse();
         assertThat(ran.out()).isEmpty();
@@ -160,7 +160,7 @@ class MachineIT {
 
     @Test
     void whatIsNotThereIsSaidInDockerMachinesWords() {
-        Ran ran = place.machine("ip", "nobody");
+        ProcessResult ran = place.machine("ip", "nobody");
         assertThat(ran.status()).isEqualTo(1);
         assertThat(ran.said()).contains("\"nobody\" does not exist");
         assertThat(place.machine("create", "--driver", "hyperv", "other").isWell())
@@ -195,7 +195,7 @@ class MachineIT {
         assertThat(place.docker("small", "network", "ls").must()).contains("kept", "later");
     }
 
-    private Ran network(String name) {
+    private ProcessResult network(String name) {
         return place.docker("small", "network", "create", "-d", "overlay", name);
     }
 

@@ -37,7 +37,7 @@ class ManualIT {
     private static final Pattern SERVER = Pattern.compile("```sh\n# on (\\S+)\n");
     private static final Pattern TOKEN = Pattern.compile("SWMTKN\\S+");
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
     private final List<String> messages = new CopyOnWriteArrayList<>();
     private ImageRegistry registry;
     private HttpServer chat;

@@ -27,7 +27,7 @@ class MembershipIT {
     private static final String ROUTE =
             "curl -sS -m 3 --noproxy '*' --cacert /root/ca.pem --resolve db.test:443:127.0.0.1 https://db.test/";
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
     private ImageRegistry registry;
     private String control;
     private String rows;
@@ -240,7 +240,7 @@ class MembershipIT {
                 .must());
     }
 
-    private Ran docker(String machine, String words) {
+    private ProcessResult docker(String machine, String words) {
         return place.docker(machine, words.split(" "));
     }
 

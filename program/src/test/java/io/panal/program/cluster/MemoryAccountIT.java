@@ -21,7 +21,7 @@ class MemoryAccountIT {
             seq -f %%0200g 14000 | xargs mkdir
             """;
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
 
     @Test
     void largeVolumesFailTogetherAndTakeTurnsApartWhileASmallOneIsServed() throws Exception {

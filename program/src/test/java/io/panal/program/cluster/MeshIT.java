@@ -14,7 +14,7 @@ class MeshIT {
     private static final String NAME = "mesh";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
     private final int port;
 
     MeshIT(Cluster cluster) {
@@ -33,7 +33,7 @@ class MeshIT {
         publish("1", cluster.image("nginx"));
         for (String machine : Cluster.MACHINES) {
             Eventually.asserted(() -> assertThat(fetch(machine)).contains("Welcome to nginx"));
-            Ran local =
+            ProcessResult local =
                     place.inside(machine, "curl -s --max-time 5 http://127.0.0.1:%d/local-%s".formatted(port, machine));
             assertThat(local.must()).contains("404 Not Found");
         }

@@ -13,7 +13,7 @@ import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.Query;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.codec.Codec;
 import io.panal.core.codec.Release;
 import io.panal.core.health.Observation;
@@ -82,7 +82,7 @@ final class MeteredLeader {
 
     MeteredLeader() {
         lead();
-        var authority = new Cluster.Authority(
+        var authority = new Cluster.RootCa(
                 "", "", new Cluster.JoinTokens("w", "m"), new Node.TlsInfo("", "", ""), Optional.empty(), "");
         ask(new Command.CreateCluster(
                 new Cluster(
@@ -118,7 +118,7 @@ final class MeteredLeader {
     private void lead() {
         manager = new Manager().useCpuClock(() -> Duration.ofNanos(NANOS_PER_BYTE * readAllocatedBytes()));
         hear(new ManagerEvent.MembersSeen(Voters.of(NODES.subList(0, 1))));
-        hear(new ManagerEvent.Led(++ids, view, NODES.getFirst(), new ManagerEvent.Chance(ids, "seed")));
+        hear(new ManagerEvent.Led(++ids, view, NODES.getFirst(), new ManagerEvent.RandomSeeds(ids, "seed")));
     }
 
     /// Starts a new leader from a snapshot; it examines everything, and sends each node all of its orders.
@@ -190,15 +190,15 @@ final class MeteredLeader {
         ApiResult result = api.handle(
                 new ApiRequest(method, parts[0], Query.parse(parts[1]), body, ""),
                 view,
-                new Standing.Manager(NODES.getFirst(), Optional.of(NODES.getFirst())),
+                new SwarmStanding.Manager(NODES.getFirst(), Optional.of(NODES.getFirst())),
                 user.map(caller -> new Visibility(caller, caller.rights(), view)));
-        ApiResult.Answered response = switch (result) {
-            case ApiResult.Answered answered -> answered;
-            case ApiResult.Listed listed -> listed.collected();
+        ApiResult.HttpResult response = switch (result) {
+            case ApiResult.HttpResult answered -> answered;
+            case ApiResult.StreamedList listed -> listed.collected();
             case ApiResult.Submit submit ->
                 submit.outcome(
                         ask(user.map(caller -> sign(submit.command(), caller)).orElse(submit.command())));
-            case ApiResult.Costly _, ApiResult.NotMine _ -> ApiResult.Answered.refused(404, "not the leader's work");
+            case ApiResult.Costly _, ApiResult.ForHost _ -> ApiResult.HttpResult.refused(404, "not the leader's work");
         };
         return new FullStack.Reply(response.status(), response.body().orElse(JsonNodeFactory.instance.objectNode()));
     }

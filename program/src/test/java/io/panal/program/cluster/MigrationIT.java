@@ -55,7 +55,7 @@ class MigrationIT {
             if (command.startsWith("apt install")) {
                 continue;
             }
-            Ran ran = run(command.replace("10.0.0.1", swarm.place().address("one")));
+            ProcessResult ran = run(command.replace("10.0.0.1", swarm.place().address("one")));
             String out = ran.must();
             if (command.endsWith("swarm invite")) {
                 for (String worker : List.of("two", "three")) {
@@ -81,22 +81,22 @@ class MigrationIT {
                 .toList();
     }
 
-    private Ran run(String script) {
-        Ran ran = swarm.on(script);
+    private ProcessResult run(String script) {
+        ProcessResult ran = swarm.on(script);
         printed.append(ran.said());
         System.out.printf("$ %s%n%s", script, ran.said());
         return ran;
     }
 
     private String refused(String script) {
-        Ran ran = run(script);
+        ProcessResult ran = run(script);
         assertThat(ran.status()).as(ran.said()).isOne();
         return ran.said();
     }
 
     /// Sends a signal to the command as soon as a condition holds; its output is in `said`.
     private void interrupt(String command, String signal, String condition) {
-        Ran ran = run(
+        ProcessResult ran = run(
                 "set -m; : >said; %s >said 2>&1 & until %s; do kill -0 $! || break; sleep 0.1; done; kill -%s $!; wait $!"
                         .formatted(command, condition, signal));
         assertThat(ran.status()).as(run("cat said").out()).isGreaterThan(128);
@@ -248,7 +248,7 @@ class MigrationIT {
         String encoded = Base64.getEncoder().encodeToString(swarm.password().getBytes(StandardCharsets.UTF_8));
         assertThat(printed.toString()).doesNotContain(swarm.password(), encoded);
         for (String machine : DockerSwarm.MACHINES) {
-            Ran found = swarm.place().inside(machine, """
+            ProcessResult found = swarm.place().inside(machine, """
                     echo %s >/var/lib/panal/planted
                     find /root /tmp /var/tmp /var/log /var/lib/panal -xdev -type f -newer /run/panal-init -print0 |
                         xargs -0 grep -lsF -e %1$s -e %s

@@ -22,12 +22,12 @@ class NeighboursIT {
             $create --name app_job --restart-condition none -l swarm.cronjob.enable=true %1$s true
             """;
 
-    private Place place;
+    private MachineFixture place;
 
     @Test
     void aStackLeavesItsNeighboursOnlyByForce() throws IOException {
         MachineDocker docker = MachineDocker.fetch();
-        place = Place.make();
+        place = MachineFixture.make();
         try {
             place.create("one", "two");
             MACHINES.forEach(machine -> docker.start(place, machine));
@@ -89,8 +89,8 @@ class NeighboursIT {
         Eventually.asserted(() -> run("two", "docker exec visitor nslookup -type=a app_web."));
     }
 
-    private Ran attempt(String machine, String script) {
-        Ran ran = place.inside(machine, "set -e; " + script);
+    private ProcessResult attempt(String machine, String script) {
+        ProcessResult ran = place.inside(machine, "set -e; " + script);
         System.out.printf("$ %s%n%s", script, ran.said());
         return ran;
     }
@@ -100,7 +100,7 @@ class NeighboursIT {
     }
 
     private String expectRefusal(String script) {
-        Ran ran = attempt("one", script);
+        ProcessResult ran = attempt("one", script);
         assertThat(ran.status()).as(ran.said()).isOne();
         assertThat(ran.said()).contains("Nothing was stopped");
         return ran.said();

@@ -31,10 +31,10 @@ abstract class OnApplicationSwarm {
     }
 
     /// Returns before the tasks run. In the file, `<<: *idle` makes a service that only waits.
-    Ran deploy(String text) throws IOException {
+    ProcessResult deploy(String text) throws IOException {
         String idle = "x-idle: &idle {image: busybox, command: [sh, -c, 'trap \"exit 0\" TERM; sleep 9999 & wait']}\n";
         Path file = Files.writeString(swarm.place().storage().resolve("compose.yaml"), idle + text);
-        Ran ran = swarm.place().panal("one", "stack", "deploy", "--detach", "-c", file.toString(), "s");
+        ProcessResult ran = swarm.place().panal("one", "stack", "deploy", "--detach", "-c", file.toString(), "s");
         ran.must();
         return ran;
     }

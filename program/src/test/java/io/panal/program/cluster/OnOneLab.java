@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class OnOneLab {
     static final Duration TIMEOUT = Duration.ofMinutes(12);
 
-    final Place place = Place.make();
+    final MachineFixture place = MachineFixture.make();
 
     @TempDir
     Path outputs;
@@ -67,7 +67,7 @@ abstract class OnOneLab {
         }
     }
 
-    Ran lab(String... words) {
+    ProcessResult lab(String... words) {
         List<String> line = new ArrayList<>(List.of(place.launcher().toString(), "lab"));
         line.addAll(List.of(words));
         return Commands.run(environment(), line, TIMEOUT);

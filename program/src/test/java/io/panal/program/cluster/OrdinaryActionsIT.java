@@ -38,7 +38,7 @@ class OrdinaryActionsIT {
     private final Map<List<String>, Set<String>> rows = new HashMap<>();
 
     private ThreeManagers swarm;
-    private Place place;
+    private MachineFixture place;
     private String service = "db";
     private List<String> mount = List.of("shop_db", ABOVE);
     private boolean hasExtra;
@@ -57,7 +57,7 @@ class OrdinaryActionsIT {
                     IntStream.range(0, KINDS).forEach(deck::add);
                     Collections.shuffle(deck, chance);
                 }
-                Ran ran = act(deck.removeLast());
+                ProcessResult ran = act(deck.removeLast());
                 System.err.printf(
                         "%d: %s: status %d %s%n",
                         action, ran.line(), ran.status(), ran.err().strip());
@@ -70,16 +70,16 @@ class OrdinaryActionsIT {
         return all.get(chance.nextInt(all.size()));
     }
 
-    private Ran client(String... words) {
+    private ProcessResult client(String... words) {
         return chance.nextBoolean() ? place.docker("one", words) : place.panal("one", words);
     }
 
-    private Ran act(int kind) throws IOException {
+    private ProcessResult act(int kind) throws IOException {
         String name = "shop_" + service;
         return switch (kind) {
             case 0 -> rename();
             case 1 -> {
-                Ran two = client("service", "scale", "-d", name + "=2");
+                ProcessResult two = client("service", "scale", "-d", name + "=2");
                 assertThat(two.said()).contains("io.panal.volume.writers");
                 client("service", "scale", "-d", name + "=0").must();
                 yield client("service", "scale", "-d", name + "=1");
@@ -89,7 +89,7 @@ class OrdinaryActionsIT {
             case 3 ->
                 deploy(service, mount.getLast().equals(DATA) ? List.of("shop_db", ABOVE) : List.of("shop_flat", DATA));
             case 4 -> {
-                Ran back = client("service", "rollback", "-d", name);
+                ProcessResult back = client("service", "rollback", "-d", name);
                 // The last change may have been the one from 0 replicas to 1.
                 if (ask("service", "inspect", name).number("Spec.Mode.Replicated.Replicas") == 0) {
                     client("service", "scale", "-d", name + "=1").must();
@@ -98,7 +98,7 @@ class OrdinaryActionsIT {
             }
             case 5 -> {
                 String node = running().text("NodeID");
-                Ran drain = client("node", "update", "--availability", "drain", node);
+                ProcessResult drain = client("node", "update", "--availability", "drain", node);
                 Eventually.holds(
                         "the move", this::running, task -> !task.text("NodeID").equals(node));
                 client("node", "update", "--availability", "active", node).must();
@@ -133,11 +133,11 @@ class OrdinaryActionsIT {
 
     /// PostgreSQL refuses a volume that it has filled from above, and starts empty in one filled from below. Either
     /// way the user is warned, and finds every row again at the former path.
-    private Ran mountAtTheOtherPathAndBack() throws IOException {
+    private ProcessResult mountAtTheOtherPathAndBack() throws IOException {
         String name = "shop_" + service;
         String other = mount.getLast().equals(DATA) ? ABOVE : DATA;
         List<String> before = taskIds();
-        Ran moved = deploy(service, List.of(mount.getFirst(), other));
+        ProcessResult moved = deploy(service, List.of(mount.getFirst(), other));
         moved.must();
         assertThat(moved.said()).contains(ANNOUNCEMENT);
         Eventually.asserted(() -> assertThat(taskIds())
@@ -157,13 +157,13 @@ class OrdinaryActionsIT {
     }
 
     /// Without `--prune`, the user follows the advice that the refusal or the waiting task gives.
-    private Ran rename() throws IOException {
+    private ProcessResult rename() throws IOException {
         String previous = "shop_" + service;
         service = service.equals("db") ? "database" : "db";
         if (chance.nextInt(3) == 0) {
             return deploy(service, mount, "--prune");
         }
-        Ran ran = deploy(service, mount);
+        ProcessResult ran = deploy(service, mount);
         Eventually.asserted(() -> assertThat(ran.said()
                         + place.panal("one", "service", "ps", "--no-trunc", "shop_" + service)
                                 .said())
@@ -172,7 +172,7 @@ class OrdinaryActionsIT {
         return ran.isWell() ? ran : deploy(service, mount);
     }
 
-    private Ran deploy(String name, List<String> data, String... options) throws IOException {
+    private ProcessResult deploy(String name, List<String> data, String... options) throws IOException {
         Path file = Files.writeString(place.storage().resolve("compose.yaml"), """
                 services:
                   %s:

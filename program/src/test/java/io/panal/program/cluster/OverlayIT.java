@@ -35,7 +35,7 @@ class OverlayIT {
                 .isEmpty();
     }
 
-    private Ran docker(String... words) {
+    private ProcessResult docker(String... words) {
         return cluster.docker(words);
     }
 
@@ -64,7 +64,7 @@ class OverlayIT {
     }
 
     /// Runs a command in a task of a service, on any machine.
-    private Ran inTask(String service, String... words) {
+    private ProcessResult inTask(String service, String... words) {
         String machine = cluster.machinesOf(service).getFirst();
         String container = cluster.place()
                 .docker(machine, "ps", "-q", "--filter", "label=com.docker.swarm.service.name=" + service)
@@ -437,7 +437,7 @@ class OverlayIT {
             --ingress                                             | ingress network
             """)
     void whatCannotBeIsRefused(String options, String text) {
-        Ran refused = docker(words(List.of("network", "create", "-d", "overlay"), options.split(" "), "odd"));
+        ProcessResult refused = docker(words(List.of("network", "create", "-d", "overlay"), options.split(" "), "odd"));
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.said()).contains(text);
     }

@@ -51,7 +51,7 @@ record PageServer(Process process, String link) implements AutoCloseable {
     }
 
     /// Runs a script of `web/page/test`.
-    Ran run(String file) {
+    ProcessResult run(String file) {
         return Commands.run(
                 Map.of("PANAL_PLAY", link),
                 List.of("env", "-C", PAGE.toString(), "node", "--test-reporter=tap", "test/" + file),
@@ -60,7 +60,7 @@ record PageServer(Process process, String link) implements AutoCloseable {
 
     /// Runs a file of tests, and returns the result of each under its own name.
     Stream<DynamicTest> tests(String file) {
-        Ran ran = run(file);
+        ProcessResult ran = run(file);
         System.out.print(ran.said());
         List<MatchResult> results = RESULT.matcher(ran.out()).results().toList();
         Stream<DynamicTest> each = results.stream()

@@ -50,7 +50,7 @@ class PartialFaultsIT {
     private final Set<String> committed = ConcurrentHashMap.newKeySet();
     private final Thread client = Thread.ofPlatform().daemon().unstarted(this::insertRows);
     private ThreeManagers swarm;
-    private Place place;
+    private MachineFixture place;
     private String owner;
     private volatile String standby = "one";
     private volatile Instant lastCommitAt = Instant.EPOCH;

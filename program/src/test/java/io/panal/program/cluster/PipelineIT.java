@@ -23,7 +23,7 @@ class PipelineIT {
                 deploy: {update_config: {failure_action: rollback, monitor: 2s}, rollback_config: {monitor: 1s}}
             """;
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
 
     @TempDir
     private Path home;
@@ -46,7 +46,7 @@ class PipelineIT {
                 write("web", "sleep 900");
                 shell(pipeline).must();
                 write("web", "exit 3");
-                Ran bad = shell(pipeline);
+                ProcessResult bad = shell(pipeline);
                 assertThat(bad.isWell()).isFalse();
                 assertThat(bad.said()).contains("shop_web rollback_");
                 write("web", "sleep 901");
@@ -78,7 +78,7 @@ class PipelineIT {
         Files.writeString(home.resolve("compose.yaml"), FILE.formatted(service, command));
     }
 
-    private Ran shell(String script) {
+    private ProcessResult shell(String script) {
         Map<String, String> environment = new HashMap<>(place.surroundings("one"));
         environment.put("PATH", place.launcher().getParent() + ":" + System.getenv("PATH"));
         return Commands.run(environment, List.of("bash", "-ec", "cd " + home + "\n" + script));

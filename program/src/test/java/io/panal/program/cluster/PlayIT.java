@@ -50,11 +50,11 @@ class PlayIT {
         Commands.run("rm", "-r", playground.toString()).must();
     }
 
-    private static Ran play(String... words) {
+    private static ProcessResult play(String... words) {
         return play(directory, words);
     }
 
-    private static Ran play(Path playground, String... words) {
+    private static ProcessResult play(Path playground, String... words) {
         List<String> line = new ArrayList<>(List.of(PageServer.LAUNCHER, "play", "--directory", playground.toString()));
         line.addAll(List.of(words));
         return Commands.run(Map.of(), line);

@@ -30,7 +30,7 @@ class PowerCutIT {
     /// Flushes what a row has prepared, and keeps ext4's timer from committing the journal in the daemon's place.
     private static final String SETTLE = "mount -o remount,commit=600 /var/lib/panal; sync -f /var/lib/panal";
 
-    private Place place;
+    private MachineFixture place;
     private ImageRegistry registry;
     private String preamble;
 
@@ -52,7 +52,7 @@ class PowerCutIT {
 
     @BeforeAll
     void start() throws IOException {
-        place = Place.make();
+        place = MachineFixture.make();
         place.createWithDisks(List.of(MACHINE, PEER));
         registry = ImageRegistry.in(place, "busybox");
         place.docker(MACHINE, "pull", registry.image("busybox")).must();

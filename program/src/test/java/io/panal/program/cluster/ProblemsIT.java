@@ -52,12 +52,12 @@ class ProblemsIT {
 
     private static final String SPIN = "for n in $(seq $((3 * $(nproc)))); do while :; do :; done & done; ";
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
     private ImageRegistry registry;
 
     /// @param named what the `doctor` of `two` must say; it blames no other node than that of these words
     /// @param cure checks the effects, and gets the first command of the printed cure
-    private record Row(String named, Runnable fault, Consumer<String> cure) {
+    private record FaultCase(String named, Runnable fault, Consumer<String> cure) {
         @Override
         public String toString() {
             return named;
@@ -83,59 +83,59 @@ class ProblemsIT {
         }
     }
 
-    Stream<Row> rows() {
+    Stream<FaultCase> rows() {
         return Stream.of(
-                new Row(
+                new FaultCase(
                         "runtime: node small: containerd does not respond",
                         () -> run("small", "pkill -STOP -x containerd"),
                         this::cureContainerd),
-                new Row("leader: node one: a turn of the leader takes more than", () -> run("one", HOLD), _ -> {
+                new FaultCase("leader: node one: a turn of the leader takes more than", () -> run("one", HOLD), _ -> {
                     run(
                             "one",
                             "grep -q 'work is late worker=manager' /var/log/panal.log; found=$?; pkill python3; exit $found");
                 }),
-                new Row(
+                new FaultCase(
                         "memory: node small: out of memory: the kernel has killed",
                         () -> onSmall(
                                 "hog",
                                 "for n in $(seq 20); do dd if=/dev/zero bs=48M count=1 | sleep 9999 & done; " + SLEEP),
                         this::cureMemory),
-                new Row(
+                new FaultCase(
                         "processes: node small: processes have run out",
                         this::useUpProcesses,
                         command -> run("one", command + " -d")),
-                new Row(
+                new FaultCase(
                         "runtime: node small: the shim of container held.1",
                         () -> holdShim("held"),
                         command -> run("small", command)),
-                new Row(
+                new FaultCase(
                         "runtime: node small: the shim of container dead.1",
                         () -> run("small", "kill -9 " + holdShim("dead")),
                         _ -> Eventually.asserted(
                                 () -> assertThat(ask("one", "service ps dead")).contains("Failed", "Running"))),
-                new Row(
+                new FaultCase(
                         "disk: node three: the disk of /var/lib/panal is full",
                         () -> place.inside("three", "cat /dev/zero >/var/lib/panal/ballast"),
                         this::cureDisk),
-                new Row("disk: node three: the disk of /var/lib/panal is frozen", this::freezeDisk, command -> {
-                    Ran local = Place.here(place.surroundings("three"), List.of("doctor"));
+                new FaultCase("disk: node three: the disk of /var/lib/panal is frozen", this::freezeDisk, command -> {
+                    ProcessResult local = MachineFixture.here(place.surroundings("three"), List.of("doctor"));
                     assertThat(local.said()).contains("is frozen").doesNotContain("does not have a leader");
                     run("three", command);
                 }),
-                new Row(
+                new FaultCase(
                         "processes: node small: tasks wait for CPU time",
                         this::starveTasks,
                         this::cureProcessors),
-                new Row(
+                new FaultCase(
                         "networks: node small: tasks cannot resolve outside names: no response comes from the DNS server 127.0.0.9",
                         this::silenceNames,
                         file -> run("small", NAMES.formatted("127.0.0.10") + "echo nameserver 127.0.0.10 >" + file)),
-                new Row("peers: node small: it is behind NAT", this::joinBehindNat, this::cureNat));
+                new FaultCase("peers: node small: it is behind NAT", this::joinBehindNat, this::cureNat));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("rows")
-    void isNamedAndGoesWithItsCure(Row row) {
+    void isNamedAndGoesWithItsCure(FaultCase row) {
         awaitHealth();
         String daemon = run("small", "echo " + DAEMON);
 
@@ -343,7 +343,7 @@ class ProblemsIT {
                 "services: {all: {image: '%s', deploy: {mode: global, placement: {constraints: [node.labels.gpu==yes]}}}}"
                         .formatted(registry.image("busybox"));
 
-        Ran deployment = place.inside("one", "echo \"%s\" | panal stack deploy -c - none".formatted(file));
+        ProcessResult deployment = place.inside("one", "echo \"%s\" | panal stack deploy -c - none".formatted(file));
 
         assertThatThrownBy(deployment::must)
                 .hasMessageContainingAll("no node suits it", "node one does not meet node.labels.gpu==yes");
@@ -357,7 +357,7 @@ class ProblemsIT {
     /// Without the checks of the installation, which are about the host of this test.
     private String doctor(String machine) {
         var settings = machine.equals("small") ? place.surroundings(machine) : place.byNetwork(machine);
-        return Place.here(settings, List.of("doctor")).said();
+        return MachineFixture.here(settings, List.of("doctor")).said();
     }
 
     private String get(String machine, String path) {

@@ -30,7 +30,7 @@ class RecoveryIT {
     private static final String MANAGER = "manager1";
     private static final String WORKER = "worker1";
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
     private ImageRegistry registry;
     private Process s3;
     private Path file;
@@ -80,7 +80,7 @@ class RecoveryIT {
                                 "postgres",
                                 "-qAtc",
                                 text),
-                        Ran::isWell)
+                        ProcessResult::isWell)
                 .must();
     }
 
@@ -118,7 +118,7 @@ class RecoveryIT {
     }
 
     /// Runs plain restic with the password of one repository.
-    private Ran restic(String volume, String script) {
+    private ProcessResult restic(String volume, String script) {
         String variables = manager("volume", "repository", file.toString(), volume);
         return Commands.run(
                 Map.of(),
@@ -162,7 +162,7 @@ class RecoveryIT {
                 .must();
         sql("insert into orders values ('wax')");
 
-        Ran restore = place.panal(MANAGER, "volume", "restore", "shop_db");
+        ProcessResult restore = place.panal(MANAGER, "volume", "restore", "shop_db");
 
         assertThat(restore.err()).contains("of which the swarm has no record");
         assertThat(restore.status()).isZero();
@@ -187,7 +187,7 @@ class RecoveryIT {
     @Test
     @Order(4)
     void aFailedCheckIsAProblem() {
-        Ran check = place.panal(
+        ProcessResult check = place.panal(
                 MANAGER,
                 "volume",
                 "verify",
@@ -237,7 +237,7 @@ class RecoveryIT {
         sql("create table orders as select generate_series(1, 100000)");
         manager("volume", "backup", "dumped");
         sql("insert into orders values (0)");
-        CompletableFuture<Ran> restore =
+        CompletableFuture<ProcessResult> restore =
                 CompletableFuture.supplyAsync(() -> place.panal(MANAGER, "volume", "restore", "dumped"));
         Set<String> seen = new TreeSet<>();
         do {
@@ -256,7 +256,7 @@ class RecoveryIT {
         sql("delete from orders");
         manager("volume", "backup", "dumped");
 
-        Ran unasked = place.panal(MANAGER, "volume", "restore", "dumped");
+        ProcessResult unasked = place.panal(MANAGER, "volume", "restore", "dumped");
 
         assertThat(unasked.isWell()).isFalse();
         assertThat(unasked.said()).contains("has shrunk");

@@ -44,13 +44,13 @@ class RedisIT {
                         .toList());
     }
 
-    private Ran write(int row) {
+    private ProcessResult write(int row) {
         return inClient("""
                 said=$({ echo sadd rows %d; echo wait %d 1000; } | redis-cli -h $(%s) | xargs)
                 echo $said; [[ $said = "1 "[%2$d-2] ]]""".formatted(row, confirmations, PRIMARY));
     }
 
-    private Ran inClient(String script) {
+    private ProcessResult inClient(String script) {
         return swarm.place()
                 .inside(
                         "one",

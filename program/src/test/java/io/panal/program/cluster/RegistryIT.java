@@ -13,7 +13,7 @@ class RegistryIT {
     private static final String IMAGE = "127.0.0.1:5000/tool:1";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
 
     RegistryIT(Cluster cluster) {
         this.cluster = cluster;
@@ -42,7 +42,7 @@ class RegistryIT {
                     .contains("DENIED");
         }
 
-        Ran created = place.docker(
+        ProcessResult created = place.docker(
                 "manager-2", "service", "create", "-d", "--name", NAME, "--mode", "global", IMAGE, "sleep", "1000");
 
         created.must();
@@ -50,7 +50,7 @@ class RegistryIT {
         cluster.awaitRunning(NAME, 5);
         assertThat(place.docker("worker-1", "pull", IMAGE).must()).contains("Digest: sha256:");
 
-        Ran taken = cluster.docker("service", "create", "-d", "--name", "other", "-p", "5000:5000", IMAGE);
+        ProcessResult taken = cluster.docker("service", "create", "-d", "--name", "other", "-p", "5000:5000", IMAGE);
         assertThat(taken.err()).contains("port '5000' is already in use by the swarm's own registry");
     }
 }

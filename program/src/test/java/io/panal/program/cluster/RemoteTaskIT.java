@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @OnSharedCluster
 class RemoteTaskIT {
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
     private final String name;
 
     RemoteTaskIT(Cluster cluster) {
@@ -52,13 +52,13 @@ class RemoteTaskIT {
     @ParameterizedTest
     @ValueSource(strings = {"manager-1", "manager-2", "manager-3"})
     void anyManagerRunsCommandsInATaskOfAWorker(String manager) {
-        Ran told = docker(manager, "exec", name + ".1", "sh", "-c", "hostname; exit 3");
+        ProcessResult told = docker(manager, "exec", name + ".1", "sh", "-c", "hostname; exit 3");
         assertThat(told.status()).as(told.said()).isEqualTo(3);
         assertThat(told.out().strip())
                 .isEqualTo(docker(manager, "inspect", "--format", "{{.Config.Hostname}}", name + ".1")
                         .must());
 
-        Ran typed = Commands.run(
+        ProcessResult typed = Commands.run(
                 place.surroundings(manager),
                 List.of("sh", "-c", "seq 100000 | docker exec --interactive %s.1 sh -c 'cat | wc -l'".formatted(name)));
         assertThat(typed.must()).isEqualTo("100000");
@@ -96,7 +96,7 @@ class RemoteTaskIT {
         assertThat(docker("worker-2", "exec", name + ".1", "true").said()).contains("No such container");
     }
 
-    private Ran docker(String machine, String... words) {
+    private ProcessResult docker(String machine, String... words) {
         return place.docker(machine, words);
     }
 }

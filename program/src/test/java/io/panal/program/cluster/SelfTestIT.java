@@ -72,7 +72,7 @@ class SelfTestIT {
     void aBrokenProgramFailsItsCheckWithARemedyAndSkipsThoseThatNeedIt() throws Exception {
         Files.createSymbolicLink(directory.resolve("containerd"), Path.of("/bin/false"));
 
-        Ran ran = Commands.run(Map.of("PATH", directory + ":" + System.getenv("PATH")), command("exec"));
+        ProcessResult ran = Commands.run(Map.of("PATH", directory + ":" + System.getenv("PATH")), command("exec"));
 
         assertThat(ran.status()).isEqualTo(1);
         assertThat(ran.out())
@@ -104,7 +104,7 @@ class SelfTestIT {
         List<String> words = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", script, file.toString()));
         words.addAll(command());
 
-        Ran ran = Commands.run(Map.of(), words);
+        ProcessResult ran = Commands.run(Map.of(), words);
 
         assertThat(ran.status()).isEqualTo(1);
         assertThat(ran.err()).contains("needs 600 MiB of memory, and only 200 are available");
@@ -116,7 +116,7 @@ class SelfTestIT {
         List<String> words = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", script, "sh"));
         words.addAll(command("restic"));
 
-        Ran ran = Commands.run(Map.of(), words);
+        ProcessResult ran = Commands.run(Map.of(), words);
 
         assertThat(ran.status()).isEqualTo(1);
         assertThat(ran.err()).contains("apt-get install restic");
@@ -131,7 +131,7 @@ class SelfTestIT {
             --directory=/proc    | choose another --directory
             """)
     void badInputIsRefusedBeforeAnythingStarts(String argument, String message) throws Exception {
-        Ran ran = Commands.run(Map.of(), command(argument));
+        ProcessResult ran = Commands.run(Map.of(), command(argument));
 
         assertThat(ran.status()).isNotZero();
         assertThat(ran.err()).contains(message);

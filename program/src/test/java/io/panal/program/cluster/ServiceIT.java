@@ -13,7 +13,7 @@ class ServiceIT {
     private static final String NAME = "web";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
 
     ServiceIT(Cluster cluster) {
         this.cluster = cluster;
@@ -27,7 +27,7 @@ class ServiceIT {
 
     @Test
     void creationShowsProgressUntilTheTasksAreStable() {
-        Ran ran = cluster.docker("service", "create", "--name", NAME, "--replicas", "2", cluster.image("nginx"));
+        ProcessResult ran = cluster.docker("service", "create", "--name", NAME, "--replicas", "2", cluster.image("nginx"));
         assertThat(ran.must())
                 .containsPattern("^[0-9a-z]{25}\n")
                 .contains("overall progress: 2 out of 2 tasks")
@@ -49,7 +49,7 @@ class ServiceIT {
     @Test
     void scaleGoesUpAndDown() {
         create("--replicas", "1");
-        Ran up = cluster.docker("service", "scale", "-d", NAME + "=7");
+        ProcessResult up = cluster.docker("service", "scale", "-d", NAME + "=7");
         assertThat(up.must()).isEqualTo("web scaled to 7");
         cluster.awaitRunning(NAME, 7);
         assertThat(cluster.machinesOf(NAME)).containsAll(Cluster.MACHINES);
@@ -67,7 +67,7 @@ class ServiceIT {
     @Test
     void anUpdateReplacesTheTasksAndARollbackBringsTheFormerSpecBack() {
         create("--replicas", "2", "--env", "STAGE=one");
-        Ran ran = cluster.docker("service", "update", "--update-parallelism", "2", "--env-add", "STAGE=two", NAME);
+        ProcessResult ran = cluster.docker("service", "update", "--update-parallelism", "2", "--env-add", "STAGE=two", NAME);
         assertThat(ran.must()).contains("overall progress: 2 out of 2 tasks").endsWith(" converged");
         assertThat(environmentOfATask()).contains("STAGE=two");
         Eventually.is("the update", "completed", () -> inspect("{{.UpdateStatus.State}}"));
@@ -111,7 +111,7 @@ class ServiceIT {
                         "echo out of $(hostname); echo err >&2; exec sleep 1000")
                 .must();
         Eventually.asserted(() -> {
-            Ran logs = cluster.docker("service", "logs", NAME);
+            ProcessResult logs = cluster.docker("service", "logs", NAME);
             assertThat(logs.must().lines()).hasSize(5).allMatch(line -> line.contains("| out of "));
             assertThat(logs.err().lines()).hasSize(5);
             for (String machine : Cluster.MACHINES) {
@@ -133,7 +133,7 @@ class ServiceIT {
     void removalEndsEveryContainer() {
         create("--replicas", "5");
         assertThat(cluster.docker("service", "rm", NAME).must()).isEqualTo(NAME);
-        Ran unknown = cluster.docker("service", "ps", NAME);
+        ProcessResult unknown = cluster.docker("service", "ps", NAME);
         assertThat(unknown.status()).isEqualTo(1);
         assertThat(unknown.err()).isEqualTo("no such service: web\n");
         for (String machine : Cluster.MACHINES) {

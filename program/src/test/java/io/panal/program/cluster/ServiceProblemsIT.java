@@ -15,39 +15,39 @@ import org.junit.jupiter.params.provider.FieldSource;
 /// Broken services of which `doctor` once said nothing. They all break at once, because most of them take minutes.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ServiceProblemsIT {
-    private static final List<Row> ROWS = List.of(
-            new Row(
+    private static final List<BrokenService> ROWS = List.of(
+            new BrokenService(
                     "unready",
                     "--health-cmd='test -e /state/unready' --health-interval=1s --health-start-period=1h",
                     "exec sleep 9999",
                     "health check.*no task is ready .critical",
                     "0 of 1 tasks"),
-            new Row(
+            new BrokenService(
                     "hung",
                     "--mode=replicated-job --label='io.panal.schedule={\"cron\":\"* * * * *\"}'",
                     "test -e /state/hung || exec sleep 9999",
                     "its last run has not ended",
                     "hung"),
-            new Row(
+            new BrokenService(
                     "ends",
                     "",
                     "echo last words; sleep 70; test ! -e /state/ends || exec sleep 9999",
                     "again and again: status 0 after",
                     "last words"),
-            new Row(
+            new BrokenService(
                     "crashes",
                     "",
                     "echo last words; sleep 70; test -e /state/crashes && exec sleep 9999",
                     "again and again: task: non-zero exit",
                     "last words"));
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
     private ImageRegistry registry;
 
     /// @param script works once the file `/state/SERVICE` exists
     /// @param cause a pattern for the problem's line
     /// @param shown what the first command of its cure prints
-    private record Row(String service, String options, String script, String cause, String shown) {
+    private record BrokenService(String service, String options, String script, String cause, String shown) {
         @Override
         public String toString() {
             return service;
@@ -60,7 +60,7 @@ class ServiceProblemsIT {
         registry = ImageRegistry.in(place, "busybox");
         run("mkdir /var/state; docker swarm init");
         place.inside("two", run("docker swarm join-token worker | grep docker")).must();
-        for (Row row : ROWS) {
+        for (BrokenService row : ROWS) {
             create(row.service(), "one --mount=type=bind,src=/var/state,dst=/state " + row.options(), row.script());
         }
     }
@@ -74,7 +74,7 @@ class ServiceProblemsIT {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("ROWS")
-    void isNamedAndGoesWithItsCure(Row row) {
+    void isNamedAndGoesWithItsCure(BrokenService row) {
         String start = "WRONG  services: service " + row.service();
         String said = Eventually.holds(
                 row.cause(),
@@ -123,7 +123,7 @@ class ServiceProblemsIT {
     }
 
     private String doctor() {
-        return Place.here(place.byNetwork("one"), List.of("doctor")).said();
+        return MachineFixture.here(place.byNetwork("one"), List.of("doctor")).said();
     }
 
     private String run(String script) {

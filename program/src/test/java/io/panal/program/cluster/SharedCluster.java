@@ -16,19 +16,19 @@ final class SharedCluster implements ParameterResolver {
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        Made made = context.getRoot()
+        CreationResult made = context.getRoot()
                 .getStore(Namespace.create(SharedCluster.class))
-                .computeIfAbsent(Made.class, _ -> Made.now(), Made.class);
+                .computeIfAbsent(CreationResult.class, _ -> CreationResult.now(), CreationResult.class);
         return made.cluster();
     }
 
     /// If the cluster cannot be created, all tests fail with this error, and nobody tries again.
-    private record Made(Optional<Cluster> made, Optional<Throwable> failed) implements AutoCloseable {
-        static Made now() {
+    private record CreationResult(Optional<Cluster> made, Optional<Throwable> failed) implements AutoCloseable {
+        static CreationResult now() {
             try {
-                return new Made(Optional.of(Cluster.make()), Optional.empty());
+                return new CreationResult(Optional.of(Cluster.make()), Optional.empty());
             } catch (IOException | RuntimeException | AssertionError failed) {
-                return new Made(Optional.empty(), Optional.of(failed));
+                return new CreationResult(Optional.empty(), Optional.of(failed));
             }
         }
 

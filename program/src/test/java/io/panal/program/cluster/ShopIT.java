@@ -40,7 +40,7 @@ class ShopIT {
         awaitMembers();
     }
 
-    private Ran curl(String options, String path) {
+    private ProcessResult curl(String options, String path) {
         return Commands.run(
                 "sh",
                 "-c",
@@ -53,7 +53,7 @@ class ShopIT {
         return swarm.place().docker("one", "ps", "-q", "-f", "name=" + name).must();
     }
 
-    private Ran inMember(String node, String command) {
+    private ProcessResult inMember(String node, String command) {
         return swarm.place().inside(node, "docker exec $(docker ps -q -f name=postgres_db) " + command);
     }
 

@@ -46,7 +46,7 @@ class StackIT {
             """;
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
     private final int port;
 
     @TempDir
@@ -71,7 +71,7 @@ class StackIT {
         return file.toString();
     }
 
-    private Ran stack(String command, String file) {
+    private ProcessResult stack(String command, String file) {
         return place.panal(MANAGER, "stack", command, "-f", file, STACK);
     }
 
@@ -215,7 +215,7 @@ class StackIT {
                     volumes: [./data:/data]
                     deploy: {replicas: 2, update_config: {monitor: 1ms}}
                 """.formatted(cluster.image("busybox"));
-        Ran outside = stack(
+        ProcessResult outside = stack(
                 "deploy",
                 Files.writeString(directory.resolve("compose.yaml"), text).toString());
         assertThat(outside.status()).isEqualTo(1);
@@ -223,16 +223,16 @@ class StackIT {
 
         String deploy =
                 "mkdir -p /root/shop && cd /root/shop && panal stack deploy -f - shop <<'END'\n%sEND".formatted(text);
-        Ran inside = place.inside("manager-2", deploy);
+        ProcessResult inside = place.inside("manager-2", deploy);
         assertThat(inside.must()).endsWith("Stack shop runs: 1 service, 2 tasks.");
         assertThat(inside.err()).contains("shop_web runs only on node manager-2", "starts empty");
         assertThat(place.inside("manager-2", "cat /root/shop/data/rows").must()).isEqualTo("row\nrow");
 
-        Ran elsewhere = place.inside("manager-3", deploy);
+        ProcessResult elsewhere = place.inside("manager-3", deploy);
         assertThat(elsewhere.status()).isEqualTo(1);
         assertThat(elsewhere.err()).contains("has its data in /root/shop/data on another node");
 
-        Ran excluded = place.inside(
+        ProcessResult excluded = place.inside(
                 "manager-2", deploy.replace("replicas: 2", "placement: {constraints: [node.role==worker]}"));
         assertThat(excluded.status()).isEqualTo(1);
         assertThat(excluded.err()).contains("has its data in /root/shop/data");
@@ -248,7 +248,7 @@ class StackIT {
                     deploy: {resources: {reservations: {memory: 4000G}}}
                 """.formatted(cluster.image("busybox")));
 
-        Ran ran = place.panal(MANAGER, "stack", "deploy", "--timeout", "2s", "-f", file.toString(), STACK);
+        ProcessResult ran = place.panal(MANAGER, "stack", "deploy", "--timeout", "2s", "-f", file.toString(), STACK);
 
         assertThat(ran.status()).isEqualTo(1);
         assertThat(ran.err()).contains("0 of 1 tasks run", "node worker-1 needs 4000 GiB of memory, has ");

@@ -45,7 +45,7 @@ class StackRecoveryIT {
             """;
 
     private ApplicationSwarm swarm;
-    private Place place;
+    private MachineFixture place;
 
     @BeforeAll
     void deploy() throws IOException {
@@ -63,7 +63,7 @@ class StackRecoveryIT {
         swarm.close();
     }
 
-    private Ran docker(String words) {
+    private ProcessResult docker(String words) {
         return place.docker("one", words.split(" "));
     }
 
@@ -145,7 +145,7 @@ class StackRecoveryIT {
         swarm.secret("next", "second");
         docker("service update -d --secret-rm password --secret-add source=next,target=password site_db")
                 .must();
-        Ran restore = place.panal("one", "stack", "restore", "site");
+        ProcessResult restore = place.panal("one", "stack", "restore", "site");
         restore.must();
         assertThat(restore.err()).contains("secret password has changed since this snapshot of site_db");
         assertThat(in("site_web", "cat /v/file; wget -qO- db/row"))

@@ -38,7 +38,7 @@ class StandbyIT {
             union select sum(bbalance) from pgbench_branches union select sum(delta) from pgbench_history""";
 
     private ThreeManagers swarm;
-    private Place place;
+    private MachineFixture place;
 
     @BeforeAll
     void start() throws Exception {

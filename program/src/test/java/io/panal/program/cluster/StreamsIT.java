@@ -111,9 +111,9 @@ class StreamsIT {
     /// A script that runs.
     ///
     /// @param directory has the client's `status` when it has ended, and `stalled` while its reader stalls
-    private record Transfer(String name, Path directory, CompletableFuture<Ran> ran) {
+    private record Transfer(String name, Path directory, CompletableFuture<ProcessResult> ran) {
         String status() {
-            Ran ended = ran.join();
+            ProcessResult ended = ran.join();
             assertThat(directory.resolve("status"))
                     .as("%s: %s", name, ended.err())
                     .exists();
@@ -136,14 +136,14 @@ class StreamsIT {
 
     private final Map<Route, Map<String, String>> clients = new EnumMap<>(Route.class);
     private final Map<String, String> idle = new HashMap<>();
-    private Place place;
+    private MachineFixture place;
     private Path work;
     private DaemonProcess alone;
     private String checksum;
 
     @BeforeAll
     void start() throws IOException {
-        place = Place.make();
+        place = MachineFixture.make();
         work = Files.createDirectory(place.storage().resolve("streams"));
         try (var script = StreamsIT.class.getResourceAsStream("streams.sh")) {
             Files.copy(script, work.resolve("streams.sh"));
@@ -201,7 +201,7 @@ class StreamsIT {
         Transfer leaving = begin(route, "gone", row);
 
         for (Transfer transfer : staying) {
-            Ran ran = transfer.ran().join();
+            ProcessResult ran = transfer.ran().join();
             assertThat(transfer.status() + " " + ran.out().strip())
                     .as("%s: %s", transfer.name(), ran.err())
                     .isEqualTo("0 " + checksum);

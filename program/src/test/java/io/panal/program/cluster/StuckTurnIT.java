@@ -27,7 +27,7 @@ class StuckTurnIT {
     private static final String DEBUG_PORT = "5005";
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-    private final Place place = Place.make();
+    private final MachineFixture place = MachineFixture.make();
     private ImageRegistry registry;
     private List<String> processes;
 

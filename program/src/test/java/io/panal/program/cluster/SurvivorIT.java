@@ -13,7 +13,7 @@ class SurvivorIT {
     private static final String TASK_ID = "{{.Label \"com.docker.swarm.task.id\"}}";
 
     private ThreeManagers swarm;
-    private Place place;
+    private MachineFixture place;
 
     @BeforeEach
     void makeThreeManagers() throws Exception {

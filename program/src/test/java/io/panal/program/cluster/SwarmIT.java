@@ -10,7 +10,7 @@ class SwarmIT {
     private static final String EVERYWHERE = "everywhere";
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
 
     SwarmIT(Cluster cluster) {
         this.cluster = cluster;
@@ -31,7 +31,7 @@ class SwarmIT {
 
     @Test
     void oneJoinsOnlyOnce() {
-        Ran ran = join("worker-1", cluster.token("worker"));
+        ProcessResult ran = join("worker-1", cluster.token("worker"));
         assertThat(ran.status()).isEqualTo(1);
         assertThat(ran.err())
                 .isEqualTo(
@@ -172,7 +172,7 @@ class SwarmIT {
     void aWorkerSendsItsUserToTheManagers() {
         for (String[] words :
                 new String[][] {{"node", "ls"}, {"service", "ls"}, {"service", "create", "--name", "x", "y"}}) {
-            Ran ran = place.docker("worker-1", words);
+            ProcessResult ran = place.docker("worker-1", words);
             assertThat(ran.status()).isEqualTo(1);
             assertThat(ran.err())
                     .contains(
@@ -183,7 +183,7 @@ class SwarmIT {
                 .isEqualTo(503);
     }
 
-    private Ran join(String machine, String token) {
+    private ProcessResult join(String machine, String token) {
         return place.docker(machine, "swarm", "join", "--token", token, cluster.address("manager-1") + ":2377");
     }
 

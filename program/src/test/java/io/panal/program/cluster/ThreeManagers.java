@@ -10,11 +10,11 @@ final class ThreeManagers implements AutoCloseable {
     /// The service that tests create here.
     static final String SERVICE = "sleeps";
 
-    private final Place place;
+    private final MachineFixture place;
     private final String image;
     private final ImageRegistry registry;
 
-    private ThreeManagers(Place place, String image) throws Exception {
+    private ThreeManagers(MachineFixture place, String image) throws Exception {
         this.image = image;
         this.place = place;
         place.createWithDisks(MACHINES);
@@ -22,7 +22,7 @@ final class ThreeManagers implements AutoCloseable {
     }
 
     static ThreeManagers make(String image) throws Exception {
-        Place place = Place.make();
+        MachineFixture place = MachineFixture.make();
         AutoCloseable made = place;
         try {
             ThreeManagers managers = new ThreeManagers(place, image);
@@ -54,7 +54,7 @@ final class ThreeManagers implements AutoCloseable {
                 .containsAnyOf(manager + " Ready Reachable", manager + " Ready Leader"));
     }
 
-    Place place() {
+    MachineFixture place() {
         return place;
     }
 

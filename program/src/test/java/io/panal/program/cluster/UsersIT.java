@@ -58,7 +58,7 @@ class UsersIT {
             volumes: {web: {}}
             """;
     private ThreeManagers managers;
-    private Place place;
+    private MachineFixture place;
     private Path home;
 
     @BeforeAll
@@ -87,7 +87,7 @@ class UsersIT {
         Optional.ofNullable(managers).ifPresent(ThreeManagers::close);
     }
 
-    private Ran shell(String script) {
+    private ProcessResult shell(String script) {
         return Commands.run(
                 Map.of(
                         "DOCKER_CONFIG",
@@ -97,8 +97,8 @@ class UsersIT {
                 List.of("env", "-u", "DOCKER_HOST", "-C", home.toString(), "bash", "-ec", script));
     }
 
-    private Ran panal(String context, String words) {
-        return Place.here(
+    private ProcessResult panal(String context, String words) {
+        return MachineFixture.here(
                 Map.of("DOCKER_CONFIG", home.toString(), "DOCKER_CONTEXT", context), List.of(words.split(" ")));
     }
 
@@ -501,7 +501,7 @@ class UsersIT {
 
     @Test
     void aDeploymentThatWouldBeDeniedChangesNothing() {
-        Ran ran = shell(
+        ProcessResult ran = shell(
                 "echo 'services: {a: {image: web}, b: {image: web, volumes: [/srv:/srv]}}' | panal -c ana stack deploy --resolve-image never -c - blog");
         assertThat(ran.err()).contains("service blog_b", "Mounts.Type bind");
         assertThat(panal("root", "service ls").must()
@@ -539,7 +539,7 @@ class UsersIT {
         add("max", "--deploy mix");
         String deploy =
                 "echo 'services: {a: {image: web, volumes: [/srv:/srv], deploy: {replicas: 0}}}' | %s stack deploy --resolve-image never -c - mix 2>&1";
-        Ran refused = shell(deploy.formatted("docker"));
+        ProcessResult refused = shell(deploy.formatted("docker"));
         assertThat(refused.status()).isNotZero();
         assertThat(refused.out()).contains("mix_a is privileged");
         assertThat(shell(deploy.formatted("panal")).must()).contains("mix_a is privileged");
@@ -569,7 +569,7 @@ class UsersIT {
     void aForecastHasOnlyTheStacksThatAUserSees() {
         String node = panal("root", "service ps -f desired-state=running --format {{.Node}} blog_web")
                 .must();
-        Ran ofViewer = panal("vera", "node what-if " + node);
+        ProcessResult ofViewer = panal("vera", "node what-if " + node);
         assertThat(ofViewer.status()).isEqualTo(2);
         assertThat(ofViewer.out())
                 .contains("service blog_web", "volume blog_web", "2 of 3 managers", "only the stacks")

@@ -46,7 +46,7 @@ class VolumeIT {
     private final AtomicLong ids = new AtomicLong();
     private final ReentrantLock writing = new ReentrantLock(true);
     private ThreeManagers swarm;
-    private Place place;
+    private MachineFixture place;
     private Process s3;
     private Thread client;
 
@@ -225,9 +225,9 @@ class VolumeIT {
                 .orElseThrow();
         long epoch = volume(asked).number("Epoch");
 
-        Ran ran;
+        ProcessResult ran;
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<Ran> move = scope.submit(() -> place.panal(asked, "volume", "move", "shop_db", target));
+            Future<ProcessResult> move = scope.submit(() -> place.panal(asked, "volume", "move", "shop_db", target));
             int step = -1;
             while (step < PHASES.indexOf(phase) && !move.isDone()) {
                 LockSupport.parkNanos(Duration.ofMillis(10).toNanos());

@@ -17,7 +17,7 @@ class WeightIT {
     private static final int MANAGER_MEGABYTES = 250;
 
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
 
     WeightIT(Cluster cluster) {
         this.cluster = cluster;

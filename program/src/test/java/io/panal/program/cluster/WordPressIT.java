@@ -46,7 +46,7 @@ class WordPressIT {
     }
 
     /// Each upload is a row in the database and a file in the volume.
-    private Ran upload(int row) {
+    private ProcessResult upload(int row) {
         String file =
                 "<member><name>name</name><value>row%d.txt</value></member><member><name>type</name><value>text/plain</value></member><member><name>bits</name><value>%1$d</value></member>"
                         .formatted(row);
@@ -189,7 +189,7 @@ class WordPressIT {
                 php -r 'require "/var/www/html/wp-load.php"; $file = get_posts("post_type=attachment")[0];
                 echo is_file(get_attached_file($file->ID)) ? "found" : "lost";' | grep 'found$'""";
 
-        Ran proof =
+        ProcessResult proof =
                 swarm.place().panal("one", "volume", "verify", "--from", "backups", "--command", check, "blog_uploads");
 
         assertThat(proof.said()).contains("is proven").doesNotContain("Warning");

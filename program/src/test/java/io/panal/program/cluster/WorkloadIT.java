@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @OnSharedCluster
 class WorkloadIT {
     private final Cluster cluster;
-    private final Place place;
+    private final MachineFixture place;
 
     /// Different for each test, because containers of a removed service may still exist.
     private final String name;
@@ -219,7 +219,7 @@ class WorkloadIT {
                 configs: {word: {file: ./word.txt}}
                 secrets: {key: {file: ./word.txt}}
                 """.formatted(cluster.image("busybox")));
-        Ran removed;
+        ProcessResult removed;
         try {
             assertThat(deploy(compose).must().lines())
                     .contains("Creating network st_inner", "Creating secret st_key", "Creating config st_word")
@@ -248,7 +248,7 @@ class WorkloadIT {
                 .isEmpty();
     }
 
-    private Ran deploy(Path compose) {
+    private ProcessResult deploy(Path compose) {
         return cluster.docker("stack", "deploy", "-c", compose.toString(), "st");
     }
 

@@ -5,7 +5,7 @@ import io.panal.core.model.Certificate;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Issuer;
 import io.panal.core.store.View;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.outside.TlsFailures;
 import io.panal.images.outside.WebClient;
 import io.panal.kernel.crypto.Pem;
@@ -56,8 +56,8 @@ final class AcmeClient implements AutoCloseable {
 
     private final HttpsSettings settings;
     private final KeyPair account;
-    private final Optional<Binding> binding;
-    private final WebClient web = new WebClient(Outside.ofProcess(), TIMEOUT);
+    private final Optional<ExternalAccountBinding> binding;
+    private final WebClient web = new WebClient(OutboundSettings.ofProcess(), TIMEOUT);
     private final HttpClient http;
     private final Session session;
     private Optional<Login> login = Optional.empty();
@@ -81,14 +81,14 @@ final class AcmeClient implements AutoCloseable {
     }
 
     /// The keys of an account that the user has at the authority already (RFC 8555, 7.3.4).
-    record Binding(String id, String key) {
-        static Optional<Binding> of(HttpsSettings settings, View view) throws IOException {
+    record ExternalAccountBinding(String id, String key) {
+        static Optional<ExternalAccountBinding> of(HttpsSettings settings, View view) throws IOException {
             Optional<String> secret = settings.eabSecret();
             if (secret.isEmpty()) {
                 return Optional.empty();
             }
-            Credentials lines = Credentials.of(secret.get(), view);
-            return Optional.of(new Binding(
+            ProviderCredentials lines = ProviderCredentials.of(secret.get(), view);
+            return Optional.of(new ExternalAccountBinding(
                     lines.require("EAB_KID", "[^\\s\"']+", "the key's id"),
                     lines.require("EAB_HMAC", "[\\w-]{43,}=*", "a key of 32 bytes or more, in base64url")));
         }
@@ -100,10 +100,10 @@ final class AcmeClient implements AutoCloseable {
     }
 
     /// Sends nothing yet.
-    AcmeClient(HttpsSettings settings, Issuer issuer, Optional<Binding> binding) throws IOException {
+    AcmeClient(HttpsSettings settings, Issuer issuer, Optional<ExternalAccountBinding> binding) throws IOException {
         this.binding = binding;
         this.settings = settings;
-        this.account = Chains.keys(issuer.accountKeys());
+        this.account = CertificateChains.keys(issuer.accountKeys());
         URI directory = URI.create(settings.directory());
         HttpClient client = web.clientFor(directory, Pem.certificates(settings.directoryCa()));
         this.http = client;
@@ -121,12 +121,12 @@ final class AcmeClient implements AutoCloseable {
         session.networkSettings().setTimeout(TIMEOUT);
     }
 
-    private interface Step<T> {
+    private interface AcmeOperation<T> {
         T run() throws AcmeException, IOException, InterruptedException;
     }
 
     /// @throws RefusedException if the authority says no; any other IOException if it is down or slow
-    private <T> T call(Step<T> step) throws IOException, InterruptedException {
+    private <T> T call(AcmeOperation<T> step) throws IOException, InterruptedException {
         Thread watch = Thread.ofVirtual().name("acme-watch").start(this::abortLater);
         try {
             return step.run();
@@ -234,7 +234,7 @@ final class AcmeClient implements AutoCloseable {
         return new Certificate.Order(
                 settings.directory(),
                 order.getLocation().toString(),
-                Chains.text(SigningRequest.newKey()),
+                CertificateChains.text(SigningRequest.newKey()),
                 place.isPresent() ? "" : proof,
                 proof.isEmpty()
                         ? Optional.empty()
@@ -274,7 +274,7 @@ final class AcmeClient implements AutoCloseable {
 
     /// Brings an order from any state to its certificate.
     Certificate.Issued complete(String host, Certificate.Order stored) throws IOException, InterruptedException {
-        KeyPair keys = Chains.keys(stored.keys());
+        KeyPair keys = CertificateChains.keys(stored.keys());
         List<X509Certificate> chain = call(() -> {
             Order order = login().bindOrder(URI.create(stored.url()).toURL());
             if (order.getStatus() == Status.PENDING) {
@@ -293,8 +293,8 @@ final class AcmeClient implements AutoCloseable {
             return order.getCertificate().getCertificateChain();
         });
         try {
-            return Chains.issued(stored.source(), host, chain, keys.getPrivate())
-                    .renewing(Chains.usualRenewal(chain.getFirst()));
+            return CertificateChains.issued(stored.source(), host, chain, keys.getPrivate())
+                    .renewing(CertificateChains.usualRenewal(chain.getFirst()));
         } catch (IOException useless) {
             throw new RefusedException(
                     "the CA's certificate is useless: " + useless.getMessage(), true, Optional.empty());
@@ -348,7 +348,7 @@ final class AcmeClient implements AutoCloseable {
             return new Certificate.Renewal(
                     Optional.of(
                             at.isAfter(issued.end())
-                                    ? Chains.usualRenewal(first(issued)).at().orElseThrow()
+                                    ? CertificateChains.usualRenewal(first(issued)).at().orElseThrow()
                                     : at),
                     Optional.of(now.plusSeconds(seconds)));
         });

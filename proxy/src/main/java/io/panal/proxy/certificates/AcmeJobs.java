@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /// Carries out one job of a [CertificatePlan] at an ACME directory, and stores each step.
 ///
-/// @param view the state from which the plan was made; it has an [Issuer]
+/// @param view the state from which the plan was made; it has an `Issuer`
 record AcmeJobs(View view, CertificateIssuer.Log log) {
     private static final System.Logger LOG = System.getLogger(AcmeJobs.class.getName());
     private static final Duration INQUIRY_RETRY_DELAY = Duration.ofHours(1);
@@ -28,7 +28,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
 
     private AcmeClient client() throws IOException {
         return new AcmeClient(
-                view.httpsSettings(), view.issuer().orElseThrow(), AcmeClient.Binding.of(view.httpsSettings(), view));
+                view.httpsSettings(), view.issuer().orElseThrow(), AcmeClient.ExternalAccountBinding.of(view.httpsSettings(), view));
     }
 
     /// @throws IOException if the log has refused a step; failures of the attempt are stored
@@ -47,7 +47,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
                     .isEmpty()) {
                 removeRecord(present);
                 if (place.isEmpty() && view.httpsSettings().checksNames()) {
-                    new NameCheck(host, view).require();
+                    new Http01Precheck(host, view).require();
                 }
                 present = store(present.ordered(Optional.of(client.order(host, job.issued(), place))));
             }
@@ -84,7 +84,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
             if (order.record().isPresent()) {
                 dns.publish(order.record().get());
             } else if (!order.token().isEmpty()) {
-                new NameCheck(ordered.host(), view).awaitNodes(order.token());
+                new Http01Precheck(ordered.host(), view).awaitNodes(order.token());
             }
             Certificate.Issued issued = client.complete(ordered.host(), order);
             removeRecord(ordered);

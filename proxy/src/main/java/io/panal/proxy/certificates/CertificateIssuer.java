@@ -113,7 +113,7 @@ public final class CertificateIssuer implements AutoCloseable {
         Instant now = Instant.now();
         try {
             if (view.issuer().isEmpty() && !Routes.hosts(view).isEmpty()) {
-                submit(new Command.CreateIssuer(LocalAuthority.create(now)));
+                submit(new Command.CreateIssuer(LocalCa.create(now)));
                 return Duration.ZERO;
             }
             CertificatePlan plan = CertificatePlan.of(view, now);
@@ -152,9 +152,9 @@ public final class CertificateIssuer implements AutoCloseable {
         try {
             return job.present()
                     .received(
-                            job.source() instanceof CertificateSource.Own(Secret secret)
-                                    ? OwnCertificates.read(secret, host)
-                                    : new LocalAuthority(view.issuer().orElseThrow()).issue(host, now));
+                            job.source() instanceof CertificateSource.UserSupplied(Secret secret)
+                                    ? UserCertificates.read(secret, host)
+                                    : new LocalCa(view.issuer().orElseThrow()).issue(host, now));
         } catch (IOException wrong) {
             return job.failed(String.valueOf(wrong.getMessage()), false, now, Optional.empty());
         }
@@ -167,11 +167,11 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
-    private interface Work {
+    private interface AcmeJobAction {
         void run() throws IOException, InterruptedException;
     }
 
-    private void begin(CertificatePlan.Job job, Set<String> busy, Work work) {
+    private void begin(CertificatePlan.Job job, Set<String> busy, AcmeJobAction work) {
         String host = job.present().host();
         if (job.source() instanceof CertificateSource.Acme && !busy.contains(host) && running.size() < ORDERS_AT_ONCE) {
             Thread worker = Thread.ofVirtual().name("acme " + host).unstarted(() -> perform(host, work));
@@ -180,7 +180,7 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
-    private void perform(String host, Work work) {
+    private void perform(String host, AcmeJobAction work) {
         try {
             try {
                 work.run();

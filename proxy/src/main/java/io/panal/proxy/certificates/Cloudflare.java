@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Certificate;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.images.outside.WebClient;
 import io.panal.kernel.time.Deadline;
 import java.io.ByteArrayInputStream;
@@ -36,7 +36,7 @@ final class Cloudflare implements DnsProvider {
     private final URI base;
     private final Optional<InetSocketAddress> server;
 
-    Cloudflare(Credentials credentials) throws IOException {
+    Cloudflare(ProviderCredentials credentials) throws IOException {
         token = credentials.require(TOKEN, "[\\w-]+", "a token, without quotes");
         base = URI.create(
                 credentials.find(BASE).isEmpty()
@@ -113,7 +113,7 @@ final class Cloudflare implements DnsProvider {
                         HttpResponse.BodySubscribers.ofByteArray(), ByteArrayInputStream::new),
                 RESPONSE_BYTES_MAX);
         JsonNode response;
-        try (var web = new WebClient(Outside.ofProcess(), TIMEOUT)) {
+        try (var web = new WebClient(OutboundSettings.ofProcess(), TIMEOUT)) {
             HttpRequest request = HttpRequest.newBuilder(URI.create(base + path))
                     .header("Authorization", "Bearer " + token)
                     .header("Content-Type", "application/json")

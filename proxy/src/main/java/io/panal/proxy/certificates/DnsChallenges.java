@@ -26,7 +26,7 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
     static DnsChallenges of(View view) throws IOException {
         Map<String, DnsProvider> providers = new TreeMap<>();
         for (var zone : view.httpsSettings().dnsSecrets().entrySet()) {
-            providers.put(zone.getKey(), DnsProvider.of(Credentials.of(zone.getValue(), view)));
+            providers.put(zone.getKey(), DnsProvider.of(ProviderCredentials.of(zone.getValue(), view)));
         }
         return new DnsChallenges(providers);
     }

@@ -19,7 +19,7 @@ sealed interface DnsProvider permits Rfc2136, Cloudflare {
     Optional<InetSocketAddress> server();
 
     /// Sends nothing yet.
-    static DnsProvider of(Credentials credentials) throws IOException {
+    static DnsProvider of(ProviderCredentials credentials) throws IOException {
         try {
             if (credentials.find(Rfc2136.SERVER).isPresent()) {
                 return new Rfc2136(credentials);

@@ -20,7 +20,7 @@ final class Rfc2136 implements DnsProvider {
     private final InetSocketAddress server;
     private final TSIG key;
 
-    Rfc2136(Credentials credentials) throws IOException {
+    Rfc2136(ProviderCredentials credentials) throws IOException {
         server = credentials.server(SERVER);
         key = new TSIG(
                 Name.fromString(credentials.find("RFC2136_TSIG_ALGORITHM").orElse("hmac-sha256"), Name.root),

@@ -35,18 +35,18 @@ final class Haproxy {
     private final RequestCounter counter;
 
     /// What the process has, or had when it ended; empty if that is unknown.
-    private Optional<Layout> layout;
+    private Optional<HaproxyLayout> layout;
 
     /// The certificates whose files are written, by host name.
-    private final Map<String, Written> written = new HashMap<>();
+    private final Map<String, WrittenCertificate> written = new HashMap<>();
 
     /// The certificates that this HAProxy cannot load. One of them must not close the other routes.
     private final Map<String, String> refused = new TreeMap<>();
 
     /// Disabled servers that still have connections.
-    private final Set<Layout.Server> retired = new LinkedHashSet<>();
+    private final Set<HaproxyLayout.Server> retired = new LinkedHashSet<>();
 
-    private record Written(String pem, String digest) {}
+    private record WrittenCertificate(String pem, String digest) {}
 
     /// Adopts the process of an earlier daemon.
     Haproxy(HaproxyFiles files, AccessLog log, HaproxyProgram program, RequestCounter counter) {
@@ -63,8 +63,8 @@ final class Haproxy {
         return process.isRunning();
     }
 
-    Layout layout() {
-        return layout.orElse(Layout.NONE);
+    HaproxyLayout layout() {
+        return layout.orElse(HaproxyLayout.NONE);
     }
 
     List<String> refusedHosts() {
@@ -80,7 +80,7 @@ final class Haproxy {
 
     /// @return the servers that get no more requests from now on
     /// @throws IOException with the reason for the user
-    Set<Layout.Server> match(Sites desired) throws IOException, InterruptedException {
+    Set<HaproxyLayout.Server> match(Sites desired) throws IOException, InterruptedException {
         if (desired.routes().isEmpty()) {
             remove();
             return Set.of();
@@ -108,22 +108,22 @@ final class Haproxy {
         }
     }
 
-    private Set<Layout.Server> matchAll(Sites desired) throws IOException, InterruptedException {
-        Optional<Layout> previous = layout.isPresent() && process.isRunning() ? layout : Optional.empty();
-        Layout next = layout().next(desired, writeCertificates(desired.certificates()), Instant.now());
+    private Set<HaproxyLayout.Server> matchAll(Sites desired) throws IOException, InterruptedException {
+        Optional<HaproxyLayout> previous = layout.isPresent() && process.isRunning() ? layout : Optional.empty();
+        HaproxyLayout next = layout().next(desired, writeCertificates(desired.certificates()), Instant.now());
         // Requests under the former rules are still on their way.
         Map<String, List<String>> both = new HashMap<>(layout().passwords());
         both.putAll(next.passwords());
         passwords.serve(both);
         // Before the change, so that no request waits unheard.
-        counter.follow(previous.isPresent() ? next : Layout.NONE, process.hasPredecessors());
+        counter.follow(previous.isPresent() ? next : HaproxyLayout.NONE, process.hasPredecessors());
         if (previous.equals(Optional.of(next))) {
             return Set.of();
         }
         layout = Optional.empty();
         files.forgetLayout();
-        Set<Layout.Server> present = next.servers();
-        Set<Layout.Server> gone = previous.orElse(Layout.NONE).servers();
+        Set<HaproxyLayout.Server> present = next.servers();
+        Set<HaproxyLayout.Server> gone = previous.orElse(HaproxyLayout.NONE).servers();
         gone.removeAll(present);
         if (previous.isPresent()
                 && previous.get().backends().size() == next.backends().size()
@@ -143,7 +143,7 @@ final class Haproxy {
     }
 
     /// @return false if HAProxy has refused a step; a reload does them all
-    private boolean isChanged(Layout previous, Layout next, Sites desired) throws InterruptedException {
+    private boolean isChanged(HaproxyLayout previous, HaproxyLayout next, Sites desired) throws InterruptedException {
         try {
             socket.change(previous, next, desired.certificates());
             return true;
@@ -156,7 +156,7 @@ final class Haproxy {
         }
     }
 
-    private void start(Layout next) throws IOException, InterruptedException {
+    private void start(HaproxyLayout next) throws IOException, InterruptedException {
         files.write(next);
         process.start();
         retired.clear();
@@ -176,14 +176,14 @@ final class Haproxy {
         for (var certificate : desired.entrySet()) {
             String host = certificate.getKey();
             String pem = certificate.getValue();
-            Written known = written.get(host);
+            WrittenCertificate known = written.get(host);
             if (known == null || !known.pem().equals(pem) || !Files.exists(files.certificate(host))) {
                 Route.requireHost(host);
                 if (!PEM.matcher(pem).matches()) {
                     throw new IllegalArgumentException("the certificate of %s is not PEM".formatted(host));
                 }
                 Files.writeString(files.certificate(host), pem);
-                known = new Written(pem, Hashes.hex(pem));
+                known = new WrittenCertificate(pem, Hashes.hex(pem));
                 written.put(host, known);
             }
             digests.put(host, known.digest());
@@ -192,7 +192,7 @@ final class Haproxy {
     }
 
     /// Whether a server that gets no more requests is still answering one.
-    boolean isBusy(Layout.Server server) {
+    boolean isBusy(HaproxyLayout.Server server) {
         try {
             return (retired.contains(server) && socket.isBusy(server))
                     || (process.hasPredecessors()
@@ -204,7 +204,7 @@ final class Haproxy {
     }
 
     /// Only the kernel knows the requests of former processes. An idle connection counts too, until it is closed.
-    private static boolean isConnected(Layout.Server server) {
+    private static boolean isConnected(HaproxyLayout.Server server) {
         try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             return sockets.isConnectedTo(server.socketAddress());
         } catch (IOException _) {
@@ -222,7 +222,7 @@ final class Haproxy {
         process.check();
         process.keepAppender();
         files.limitMessages();
-        for (Layout.Server server : List.copyOf(retired)) {
+        for (HaproxyLayout.Server server : List.copyOf(retired)) {
             if (socket.delete(server)) {
                 retired.remove(server);
             }

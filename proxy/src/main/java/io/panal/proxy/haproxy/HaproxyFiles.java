@@ -5,7 +5,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Route;
 import io.panal.kernel.system.CgroupLimits;
-import io.panal.kernel.system.OpenFiles;
+import io.panal.kernel.system.OpenFileLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -58,7 +58,7 @@ record HaproxyFiles(Path directory) {
         }
 
         /// `NAME ADDRESS OPTIONS`, the same in the file and at the socket.
-        String server(Layout.Server server) {
+        String server(HaproxyLayout.Server server) {
             String tls = server.usesTls() ? " ssl verify none alpn " + alpn : "";
             return server.name() + " " + server.address() + options + tls + SERVER_OPTIONS;
         }
@@ -110,21 +110,21 @@ record HaproxyFiles(Path directory) {
     }
 
     /// @param template a digest of the configuration, which another release of Panal may write differently
-    private record Stored(String template, Layout layout) {}
+    private record StoredLayout(String template, HaproxyLayout layout) {}
 
     /// What an earlier daemon has given to HAProxy; empty if that is unknown.
-    Optional<Layout> readLayout() {
+    Optional<HaproxyLayout> readLayout() {
         try {
-            return Optional.of(Codec.BINARY.read(Files.readAllBytes(layout()), Stored.class))
+            return Optional.of(Codec.BINARY.read(Files.readAllBytes(layout()), StoredLayout.class))
                     .filter(stored -> stored.template().equals(Template.DIGEST))
-                    .map(Stored::layout);
+                    .map(StoredLayout::layout);
         } catch (IOException | Codec.Malformed _) {
             return Optional.empty();
         }
     }
 
-    void writeLayout(Layout applied) throws IOException {
-        Files.write(layout(), Codec.BINARY.write(new Stored(Template.DIGEST, applied)));
+    void writeLayout(HaproxyLayout applied) throws IOException {
+        Files.write(layout(), Codec.BINARY.write(new StoredLayout(Template.DIGEST, applied)));
     }
 
     /// They are in memory, and HAProxy 2.6 writes a line for each client that leaves during a guard's question.
@@ -142,7 +142,7 @@ record HaproxyFiles(Path directory) {
         long connections = Math.clamp(
                 Math.min(
                         CgroupLimits.memoryBytes() / MEMORY_BYTES_FOR_A_CONNECTION,
-                        OpenFiles.most() / DESCRIPTORS_OF_A_CONNECTION),
+                        OpenFileLimit.most() / DESCRIPTORS_OF_A_CONNECTION),
                 1024,
                 50_000);
         boolean hasIpv6 = Files.exists(Path.of("/proc/net/if_inet6"));
@@ -170,21 +170,21 @@ record HaproxyFiles(Path directory) {
     }
 
     /// Writes all but the certificates.
-    void write(Layout desired) throws IOException {
+    void write(HaproxyLayout desired) throws IOException {
         var text = new StringBuilder(head(desired.settings())
                 .replace("@HAS_ANY_HOST@", desired.hasHostlessRoutes() ? "1" : "0")
                 .replace("@STRICT_SNI@", desired.hasDefaultCertificate() ? "" : "strict-sni"));
         for (int number = 0; number < desired.backends().size(); number++) {
             for (Protocol protocol : PROTOCOLS) {
                 text.append("\nbackend ").append(protocol.backend(number)).append(" from tasks\n");
-                for (Layout.Server server : desired.backends().get(number).serversAt(number)) {
+                for (HaproxyLayout.Server server : desired.backends().get(number).serversAt(number)) {
                     text.append("    server ").append(protocol.server(server)).append('\n');
                 }
             }
         }
         Files.writeString(configuration(), text);
         Files.writeString(directory.resolve(Template.SCRIPT_NAME), Template.SCRIPT);
-        for (String map : Layout.MAPS) {
+        for (String map : HaproxyLayout.MAPS) {
             Files.write(
                     directory.resolve(map),
                     desired.map(map).entrySet().stream()

@@ -36,14 +36,14 @@ final class HaproxyProcess {
     private final HaproxyProgram program;
     private Optional<ProcessHandle> current = Optional.empty();
     private Optional<ProcessHandle> appender = Optional.empty();
-    private Optional<Silence> silence = Optional.empty();
+    private Optional<UnresponsivePeriod> silence = Optional.empty();
     private boolean isHung;
 
     /// Processes from before a reload. They serve their remaining connections, and have no socket for questions.
     private final List<ProcessHandle> predecessors = new ArrayList<>();
 
     /// @param used the processor time that it had used when it last did anything
-    private record Silence(Optional<Duration> used, Deadline end) {}
+    private record UnresponsivePeriod(Optional<Duration> used, Deadline end) {}
 
     /// HAProxy did not start because of one certificate.
     static final class CertificateRefusedException extends IOException {
@@ -93,13 +93,13 @@ final class HaproxyProcess {
     /// @throws IOException if it does not answer
     void check() throws IOException {
         Optional<Duration> before = used();
-        var begun = new Silence(before, Deadline.after(IDLE_SILENCE));
+        var begun = new UnresponsivePeriod(before, Deadline.after(IDLE_SILENCE));
         if (new HaproxySocket(files).process().isPresent()) {
             silence = Optional.empty();
             isHung = false;
             return;
         }
-        Silence known = silence.filter(earlier -> earlier.used().equals(before)).orElse(begun);
+        UnresponsivePeriod known = silence.filter(earlier -> earlier.used().equals(before)).orElse(begun);
         silence = Optional.of(known);
         boolean isHeld = current.flatMap(process -> ProcessStatus.of((int) process.pid()))
                 .filter(ProcessStatus::isHeld)

@@ -97,7 +97,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     ///
     /// @param next has as many backends as `previous`
     /// @param pems the certificates by host name
-    void change(Layout previous, Layout next, Map<String, String> pems) throws IOException {
+    void change(HaproxyLayout previous, HaproxyLayout next, Map<String, String> pems) throws IOException {
         for (var certificate : next.certificates().entrySet()) {
             String known = previous.certificates().get(certificate.getKey());
             if (!certificate.getValue().equals(known)) {
@@ -105,15 +105,15 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
             }
         }
 
-        Set<Layout.Server> had = previous.servers();
-        Set<Layout.Server> has = next.servers();
-        for (Layout.Server server : has) {
+        Set<HaproxyLayout.Server> had = previous.servers();
+        Set<HaproxyLayout.Server> has = next.servers();
+        for (HaproxyLayout.Server server : has) {
             if (!had.remove(server)) {
                 add(server);
             }
         }
         changeMaps(previous, next);
-        for (Layout.Server server : had) {
+        for (HaproxyLayout.Server server : had) {
             for (var protocol : HaproxyFiles.PROTOCOLS) {
                 run("disable server " + name(protocol, server));
             }
@@ -130,8 +130,8 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     }
 
     /// A guarded path comes before a shorter one and goes after it, so that the shorter never gets its requests.
-    private void changeMaps(Layout previous, Layout next) throws IOException {
-        for (String map : Layout.MAPS) {
+    private void changeMaps(HaproxyLayout previous, HaproxyLayout next) throws IOException {
+        for (String map : HaproxyLayout.MAPS) {
             for (var entry : new TreeMap<>(next.map(map)).reversed().entrySet()) {
                 String known = previous.map(map).get(entry.getKey());
                 if (!entry.getValue().equals(known)) {
@@ -140,7 +140,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
                 }
             }
         }
-        for (String map : Layout.MAPS.reversed()) {
+        for (String map : HaproxyLayout.MAPS.reversed()) {
             for (String key : new TreeSet<>(previous.map(map).keySet())) {
                 if (!next.map(map).containsKey(key)) {
                     run("del map %s %s".formatted(map, key));
@@ -167,7 +167,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
-    private void add(Layout.Server server) throws IOException {
+    private void add(HaproxyLayout.Server server) throws IOException {
         for (var protocol : HaproxyFiles.PROTOCOLS) {
             // A former task with this address may still be there, disabled.
             run(
@@ -178,12 +178,12 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
-    private static String name(HaproxyFiles.Protocol protocol, Layout.Server server) {
+    private static String name(HaproxyFiles.Protocol protocol, HaproxyLayout.Server server) {
         return protocol.backend(server.backend()) + "/" + server.name();
     }
 
     /// Whether a server is answering a request, or has a WebSocket.
-    boolean isBusy(Layout.Server server) throws IOException {
+    boolean isBusy(HaproxyLayout.Server server) throws IOException {
         for (var protocol : HaproxyFiles.PROTOCOLS) {
             String backend = protocol.backend(server.backend());
             String prefix = backend + "," + server.name() + ",";
@@ -197,15 +197,15 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     }
 
     /// @param total since this process has started
-    record Requests(int open, long total) {
-        Requests plus(Requests other) {
-            return new Requests(open + other.open, total + other.total);
+    record RequestCounts(int open, long total) {
+        RequestCounts plus(RequestCounts other) {
+            return new RequestCounts(open + other.open, total + other.total);
         }
     }
 
     /// The requests, by the number of each of these backends.
-    Map<Integer, Requests> requests(List<Integer> backends) throws IOException {
-        Map<Integer, Requests> counts = new HashMap<>();
+    Map<Integer, RequestCounts> requests(List<Integer> backends) throws IOException {
+        Map<Integer, RequestCounts> counts = new HashMap<>();
         for (List<Integer> some : backends.stream()
                 .gather(Gatherers.windowFixed(BACKENDS_AT_ONCE))
                 .toList()) {
@@ -220,9 +220,9 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
                     .filter(columns -> columns.length > TOTAL_COLUMN + 1 && numbers.containsKey(columns[0]))
                     .forEach(columns -> counts.merge(
                             numbers.get(columns[0]),
-                            new Requests(
+                            new RequestCounts(
                                     Integer.parseInt(columns[REQUESTS_COLUMN]), Long.parseLong(columns[TOTAL_COLUMN])),
-                            Requests::plus));
+                            RequestCounts::plus));
         }
         if (counts.size() < backends.size()) {
             throw new IOException("HAProxy lacks a backend");
@@ -231,7 +231,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     }
 
     /// @return false while the disabled server still has connections, even idle ones
-    boolean delete(Layout.Server server) throws IOException {
+    boolean delete(HaproxyLayout.Server server) throws IOException {
         boolean isGone = true;
         for (var protocol : HaproxyFiles.PROTOCOLS) {
             String response = ask("del server " + name(protocol, server));

@@ -48,7 +48,7 @@ public final class HttpsProxy implements AutoCloseable {
     private final HaproxyFiles files;
     private final AccessLog log;
     private final NodeListeners listeners;
-    private final TaskPorts ports;
+    private final TaskPortChecker ports;
     private final Supplier<Set<InetAddress>> unresponsive;
     private final RequestCounter counter;
     private final MovingAddresses addresses;
@@ -60,14 +60,14 @@ public final class HttpsProxy implements AutoCloseable {
     private volatile String problem = "";
     private volatile boolean isSilent;
     private volatile NetworkOrders ordered = NetworkOrders.NONE;
-    private volatile Layout applied = Layout.NONE;
+    private volatile HaproxyLayout applied = HaproxyLayout.NONE;
     private volatile Supplier<Session> session = () -> Session.SEEKING;
     private volatile Supplier<Surroundings> around = () -> Surroundings.NONE;
 
     private record Order(Sites sites, List<AddressOrder> addresses, Runnable done) {}
 
     /// An order that is applied, and whose former servers may still be answering.
-    private record Drain(Set<Layout.Server> servers, Deadline end, Runnable done) {}
+    private record Drain(Set<HaproxyLayout.Server> servers, Deadline end, Runnable done) {}
 
     /// Goes on with the HAProxy that an earlier daemon has left.
     ///
@@ -78,7 +78,7 @@ public final class HttpsProxy implements AutoCloseable {
         this.files = new HaproxyFiles(run.resolve("https").toAbsolutePath());
         this.log = new AccessLog(data.resolve("https").resolve("access.log").toAbsolutePath());
         this.listeners = dataplane.listeners();
-        this.ports = new TaskPorts(dataplane);
+        this.ports = new TaskPortChecker(dataplane);
         this.unresponsive = dataplane::unresponsiveHosts;
         this.counter = new RequestCounter(files);
         if (Files.exists(files.directory())) {
@@ -185,7 +185,7 @@ public final class HttpsProxy implements AutoCloseable {
     }
 
     private void run() {
-        var loop = new Loop();
+        var loop = new ReconcileLoop();
         counter.traffic().skip(log.file());
         try {
             loop.run();
@@ -196,9 +196,9 @@ public final class HttpsProxy implements AutoCloseable {
         }
     }
 
-    private final class Loop {
+    private final class ReconcileLoop {
         private final Haproxy haproxy = new Haproxy(files, log, HaproxyProgram.OF_HOST, counter);
-        private final ContactWatch contact = new ContactWatch(files);
+        private final IsolationMonitor contact = new IsolationMonitor(files);
         private final Deque<Drain> drains = new ArrayDeque<>();
         private Optional<Sites> desired = Optional.empty();
         private Set<InetAddress> avoided = Set.of();
@@ -218,7 +218,7 @@ public final class HttpsProxy implements AutoCloseable {
                 desired = order.map(Order::sites).or(() -> desired);
                 order.ifPresent(_ -> counter.traffic().follow(Sites.routed(ordered)));
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
-                Set<Layout.Server> gone = isNew || isDue ? match() : Set.of();
+                Set<HaproxyLayout.Server> gone = isNew || isDue ? match() : Set.of();
                 order.ifPresent(current -> addresses.order(current.addresses(), isNeeded()));
                 order.ifPresent(current ->
                         drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN_TIMEOUT), current.done())));
@@ -232,8 +232,8 @@ public final class HttpsProxy implements AutoCloseable {
             return desired.filter(sites -> sites.routes().isEmpty()).isEmpty();
         }
 
-        private Set<Layout.Server> match() throws InterruptedException {
-            Set<Layout.Server> gone = Set.of();
+        private Set<HaproxyLayout.Server> match() throws InterruptedException {
+            Set<HaproxyLayout.Server> gone = Set.of();
             try {
                 if (desired.isPresent()) {
                     gone = haproxy.match(desired.get().avoiding(avoided, ordered));
@@ -295,7 +295,7 @@ public final class HttpsProxy implements AutoCloseable {
                         counter.traffic().skip(log.file());
                     }
                     // Without a layout, HAProxy may have the configuration of another release.
-                    if (!haproxy.layout().equals(Layout.NONE)) {
+                    if (!haproxy.layout().equals(HaproxyLayout.NONE)) {
                         contact.look(
                                 session.get(), around.get(), haproxy.layout().hasGuards());
                     }

@@ -30,13 +30,13 @@ public final class RequestCounter {
     private final TrafficCounter traffic = new TrafficCounter();
 
     /// The waiting requests, by target.
-    private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
-    private volatile Layout layout = Layout.NONE;
+    private final Map<String, WaitingRequests> waiting = new ConcurrentHashMap<>();
+    private volatile HaproxyLayout layout = HaproxyLayout.NONE;
     private volatile boolean hasPredecessors;
     private volatile Runnable listener = () -> {};
     private Map<String, Long> totals = Map.of();
 
-    private record Waiting(int count, Deadline forgotten) {}
+    private record WaitingRequests(int count, Deadline forgotten) {}
 
     RequestCounter(HaproxyFiles files) {
         socket = new HaproxySocket(files, Duration.ofSeconds(2));
@@ -53,7 +53,7 @@ public final class RequestCounter {
     }
 
     /// Only for the thread that changes HAProxy.
-    void follow(Layout next, boolean isReloaded) throws IOException {
+    void follow(HaproxyLayout next, boolean isReloaded) throws IOException {
         layout = next;
         hasPredecessors = isReloaded;
         server.listen(next.hasSleepers());
@@ -63,17 +63,17 @@ public final class RequestCounter {
     }
 
     void stop() {
-        layout = Layout.NONE;
+        layout = HaproxyLayout.NONE;
         server.stop();
     }
 
     private String heard(String line) {
         Matcher parts = WAITING.matcher(line);
-        List<Layout.Backend> backends = layout.backends();
+        List<HaproxyLayout.Backend> backends = layout.backends();
         if (parts.matches() && Integer.parseInt(parts.group(1)) < backends.size()) {
             String target = backends.get(Integer.parseInt(parts.group(1))).target();
-            Waiting previous =
-                    waiting.put(target, new Waiting(Integer.parseInt(parts.group(2)), Deadline.after(RETENTION)));
+            WaitingRequests previous =
+                    waiting.put(target, new WaitingRequests(Integer.parseInt(parts.group(2)), Deadline.after(RETENTION)));
             if (previous == null || previous.forgotten().isOver()) {
                 listener.run();
             }
@@ -89,7 +89,7 @@ public final class RequestCounter {
         Map<String, Integer> counts = new HashMap<>();
         waiting.values().removeIf(queue -> queue.forgotten().isOver());
         waiting.forEach((target, queue) -> counts.merge(Sites.service(target), queue.count(), Integer::sum));
-        List<Layout.Backend> backends = layout.backends();
+        List<HaproxyLayout.Backend> backends = layout.backends();
         List<Integer> numbers = IntStream.range(0, backends.size())
                 .filter(number -> !backends.get(number).servers().isEmpty()
                         && !backends.get(number).target().isEmpty()
@@ -99,7 +99,7 @@ public final class RequestCounter {
                 .toList();
         Map<String, Long> next = new HashMap<>();
         for (var counted : socket.requests(numbers).entrySet()) {
-            Layout.Backend backend = backends.get(counted.getKey());
+            HaproxyLayout.Backend backend = backends.get(counted.getKey());
             long total = counted.getValue().total();
             int open = Math.max(counted.getValue().open(), hasPredecessors ? connections(backend) : 0);
             next.put(backend.target(), total);
@@ -115,10 +115,10 @@ public final class RequestCounter {
 
     /// Only the kernel knows the WebSockets of former processes. An idle connection counts too, until it is
     /// closed.
-    private static int connections(Layout.Backend backend) throws IOException {
+    private static int connections(HaproxyLayout.Backend backend) throws IOException {
         try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             return sockets.connectionsTo(backend.servers().stream()
-                    .map(address -> new Layout.Server(0, address, false).socketAddress())
+                    .map(address -> new HaproxyLayout.Server(0, address, false).socketAddress())
                     .toList());
         }
     }

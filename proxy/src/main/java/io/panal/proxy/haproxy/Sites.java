@@ -64,7 +64,7 @@ record Sites(
         return of(routed(orders), orders.https(), orders.nodes());
     }
 
-    static Sites of(List<NetworkOrders.Balanced> services, NetworkOrders.Https https, List<String> nodes) {
+    static Sites of(List<NetworkOrders.BalancedService> services, NetworkOrders.Https https, List<String> nodes) {
         if (services.stream().allMatch(service -> service.routes().isEmpty())) {
             return NONE;
         }
@@ -73,7 +73,7 @@ record Sites(
         Map<String, Id<Service>> ids = new HashMap<>();
         services.forEach(service -> ids.put(service.name(), service.id()));
         Map<String, List<Route>> guarded = guardedPaths(services, https.closed());
-        for (NetworkOrders.Balanced service : services) {
+        for (NetworkOrders.BalancedService service : services) {
             for (Route route : service.routes()) {
                 sites.add(service, route, RuleLines.of(route, guardedBeside(route, guarded), ids));
             }
@@ -129,7 +129,7 @@ record Sites(
     }
 
     /// By their host, by the wildcard that covers it, and by [Route#ANY_HOST] if requests can fall to that.
-    private static Map<String, List<Route>> guardedPaths(List<NetworkOrders.Balanced> services, List<Route> closed) {
+    private static Map<String, List<Route>> guardedPaths(List<NetworkOrders.BalancedService> services, List<Route> closed) {
         Map<String, List<Route>> guarded = new HashMap<>();
         Set<String> wholeHosts = services.stream()
                 .flatMap(service -> service.routes().stream())
@@ -181,7 +181,7 @@ record Sites(
         }
     }
 
-    private void add(NetworkOrders.Balanced service, Route route, RuleLines rules) {
+    private void add(NetworkOrders.BalancedService service, Route route, RuleLines rules) {
         boolean usesTls = route.rules().contains(new RouteRule.BackendTls());
         String target = target(service.id(), route.port()) + (usesTls ? TLS_SUFFIX : "");
         addTarget(service, target, task -> task.port(route));
@@ -200,7 +200,7 @@ record Sites(
     }
 
     private void addTarget(
-            NetworkOrders.Balanced service, String target, ToIntFunction<NetworkOrders.Backend> portOfTask) {
+            NetworkOrders.BalancedService service, String target, ToIntFunction<NetworkOrders.Backend> portOfTask) {
         if (service.awaitsTask()) {
             awaited.put(target, service.maySleep());
         }
@@ -213,7 +213,7 @@ record Sites(
     }
 
     /// The services that have routes, or judge the requests of others.
-    static List<NetworkOrders.Balanced> routed(NetworkOrders orders) {
+    static List<NetworkOrders.BalancedService> routed(NetworkOrders orders) {
         return orders.overlays().stream()
                 .filter(NetworkOrders.Overlay::ingress)
                 .flatMap(overlay -> overlay.services().stream())

@@ -39,12 +39,12 @@ public final class TrafficCounter {
     private static final int SLOW_MILLIS = 5000;
 
     /// @param path one of [Route#keys], without its host
-    private record Prefix(String path, RouteTraffic.Key route) {}
+    private record RoutePrefix(String path, RouteTraffic.Key route) {}
 
     private final SequencedMap<RouteTraffic.Key, RequestCounts> ofRoutes = new LinkedHashMap<>();
     private final SequencedMap<Id<Task>, RequestCounts> ofTasks = new LinkedHashMap<>();
     /// By host, the longest first.
-    private final Map<String, List<Prefix>> prefixes = new HashMap<>();
+    private final Map<String, List<RoutePrefix>> prefixes = new HashMap<>();
     /// By address. An entry stays for its task's last lines, until another task gets the address.
     private final Map<String, Id<Task>> tasks = new HashMap<>();
 
@@ -57,16 +57,16 @@ public final class TrafficCounter {
         listener = called;
     }
 
-    void follow(List<NetworkOrders.Balanced> services) {
+    void follow(List<NetworkOrders.BalancedService> services) {
         prefixes.clear();
-        for (NetworkOrders.Balanced service : services) {
+        for (NetworkOrders.BalancedService service : services) {
             service.backends().forEach(task -> tasks.put(task.ip(), new Id<>(task.task())));
             for (Route route : service.routes()) {
                 var name = new RouteTraffic.Key(service.id(), route.name());
-                List<Prefix> ofHost = prefixes.computeIfAbsent(route.host(), _ -> new ArrayList<>());
+                List<RoutePrefix> ofHost = prefixes.computeIfAbsent(route.host(), _ -> new ArrayList<>());
                 route.keys()
                         .forEach(key ->
-                                ofHost.add(new Prefix(key.substring(route.host().length()), name)));
+                                ofHost.add(new RoutePrefix(key.substring(route.host().length()), name)));
             }
         }
         prefixes.values()
@@ -113,7 +113,7 @@ public final class TrafficCounter {
     /// Reads `TIME CLIENT STATUS BYTES TOTAL "METHOD" "HOST" "PATH" [unix:]TASK STATE WAIT`. A pattern would cost
     /// a busy proxy too much of its rate.
     private void count(String text) {
-        var line = new Fields(text);
+        var line = new LogFields(text);
         if (!line.isComplete()) {
             return;
         }
@@ -135,7 +135,7 @@ public final class TrafficCounter {
     }
 
     /// The state's letters say who ended the request, and in which phase (configuration manual 2.6, section 8.5).
-    private static RequestCounts outcome(Fields line, boolean hasTask) {
+    private static RequestCounts outcome(LogFields line, boolean hasTask) {
         long status = line.number(2);
         char ender = line.letter(9, 0);
         boolean isAnswered = line.number(10) >= 0;
@@ -155,7 +155,7 @@ public final class TrafficCounter {
     }
 
     private Optional<RouteTraffic.Key> route(String host, String path) {
-        for (Prefix prefix : prefixes.getOrDefault(host, List.of())) {
+        for (RoutePrefix prefix : prefixes.getOrDefault(host, List.of())) {
             if (path.startsWith(prefix.path())) {
                 return Optional.of(prefix.route());
             }
@@ -189,14 +189,14 @@ public final class TrafficCounter {
     }
 
     /// The words of a line, which may be any text.
-    private static final class Fields {
+    private static final class LogFields {
         private static final int COUNT = 11;
 
         private final String line;
         private final int[] starts = new int[COUNT + 1];
         private int count = 1;
 
-        Fields(String line) {
+        LogFields(String line) {
             this.line = line;
             for (int at = line.indexOf(' '); at >= 0 && count <= COUNT; at = line.indexOf(' ', at + 1)) {
                 starts[count++] = at + 1;

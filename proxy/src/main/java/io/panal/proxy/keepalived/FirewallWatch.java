@@ -67,7 +67,7 @@ final class FirewallWatch {
             List<FilterChain.Name> chains = new ArrayList<>();
             for (Links.Link device : devices) {
                 var packet = new IncomingSyn(device, InetAddress.ofLiteral(order.address()), port);
-                InputPath.findBlockingChain(netfilter, packet, table -> table.startsWith(Handover.TABLE_PREFIX))
+                InputPath.findBlockingChain(netfilter, packet, table -> table.startsWith(AddressHandover.TABLE_PREFIX))
                         .ifPresent(chains::add);
             }
             if (!chains.isEmpty() && chains.size() == devices.size()) {

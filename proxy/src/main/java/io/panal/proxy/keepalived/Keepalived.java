@@ -14,7 +14,7 @@ import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.ProcessStatus;
 import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.HostAddresses;
-import io.panal.proxy.keepalived.KeepalivedFiles.Stored;
+import io.panal.proxy.keepalived.KeepalivedFiles.StoredOrder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -52,7 +52,7 @@ final class Keepalived {
     private final ConflictWatch conflicts;
     private List<BlockedPort> blockedPorts = List.of();
     private Optional<String> conflictingMac = Optional.empty();
-    private Stored desired;
+    private StoredOrder desired;
     private boolean isWritten;
     private Optional<ProcessHandle> watcher;
     private Deadline retry = Deadline.after(Duration.ZERO);
@@ -64,7 +64,7 @@ final class Keepalived {
     private int lostPings;
 
     /// Adopts the processes of an earlier daemon.
-    Keepalived(KeepalivedFiles files, Stored first) {
+    Keepalived(KeepalivedFiles files, StoredOrder first) {
         this.files = files;
         desired = first;
         address = InetAddress.ofLiteral(first.order().address());
@@ -88,7 +88,7 @@ final class Keepalived {
                 .distinct()
                 .limit(PEERS_MAX)
                 .toList();
-        var next = new Stored(desired.boot(), order, peers, hasRoutes);
+        var next = new StoredOrder(desired.boot(), order, peers, hasRoutes);
         isWritten &= next.equals(desired);
         desired = next;
     }
@@ -311,7 +311,7 @@ final class Keepalived {
 
     /// Hands the address over, and leaves nothing behind.
     void remove() throws InterruptedException {
-        var handover = new Handover(desired.order());
+        var handover = new AddressHandover(desired.order());
         try {
             if (files.read("state").equals("MASTER")) {
                 handover.begin();

@@ -23,7 +23,7 @@ record KeepalivedFiles(Path directory) {
     ///
     /// @param boot names the running kernel and its network, because the directory may outlast them
     /// @param peers the addresses to which the holder advertises
-    record Stored(String boot, AddressOrder order, List<String> peers, boolean hasRoutes) {}
+    record StoredOrder(String boot, AddressOrder order, List<String> peers, boolean hasRoutes) {}
 
     static String boot() throws IOException {
         return PathIdentity.of(Path.of("/proc/self/ns/net"));
@@ -34,9 +34,9 @@ record KeepalivedFiles(Path directory) {
     }
 
     /// @return empty if it is of another boot, or unreadable
-    Optional<Stored> load() {
+    Optional<StoredOrder> load() {
         try {
-            Stored stored = Codec.BINARY.read(Files.readAllBytes(path("order")), Stored.class);
+            StoredOrder stored = Codec.BINARY.read(Files.readAllBytes(path("order")), StoredOrder.class);
             return stored.boot().equals(boot()) ? Optional.of(stored) : Optional.empty();
         } catch (IOException | Codec.Malformed _) {
             return Optional.empty();
@@ -44,7 +44,7 @@ record KeepalivedFiles(Path directory) {
     }
 
     /// keepalived gets only a configuration that it has checked.
-    void store(Stored stored, String device) throws IOException, InterruptedException {
+    void store(StoredOrder stored, String device) throws IOException, InterruptedException {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         write("order", Codec.BINARY.write(stored));
@@ -67,7 +67,7 @@ record KeepalivedFiles(Path directory) {
         }
     }
 
-    private String configuration(Stored stored, String device) throws IOException {
+    private String configuration(StoredOrder stored, String device) throws IOException {
         AddressOrder order = stored.order();
         // Without a peer keepalived would use multicast. Packets to the moving address stay on its holder.
         return resource("vrrp.conf")

@@ -65,7 +65,7 @@ public final class MovingAddresses implements AutoCloseable {
         directory = run.resolve("addresses").toAbsolutePath();
         try (Stream<Path> left = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
             for (KeepalivedFiles files : left.map(KeepalivedFiles::new).toList()) {
-                Optional<KeepalivedFiles.Stored> stored = files.load();
+                Optional<KeepalivedFiles.StoredOrder> stored = files.load();
                 if (stored.isPresent()) {
                     running.put(stored.get().order().address(), new Keepalived(files, stored.get()));
                 } else {
@@ -149,7 +149,7 @@ public final class MovingAddresses implements AutoCloseable {
             }
         }
         for (AddressOrder order : desired) {
-            var first = new KeepalivedFiles.Stored(KeepalivedFiles.boot(), order, List.of(), false);
+            var first = new KeepalivedFiles.StoredOrder(KeepalivedFiles.boot(), order, List.of(), false);
             running.computeIfAbsent(
                             order.address(),
                             name -> new Keepalived(new KeepalivedFiles(directory.resolve(name)), first))

@@ -47,8 +47,8 @@ class AcmeClientTest {
 
     @BeforeEach
     void makeKeys() throws IOException {
-        issuer = LocalAuthority.create(Instant.now());
-        pem = new LocalAuthority(issuer).issue("localhost", Instant.now()).pem();
+        issuer = LocalCa.create(Instant.now());
+        pem = new LocalCa(issuer).issue("localhost", Instant.now()).pem();
     }
 
     private AcmeClient client(int port) throws IOException {
@@ -96,7 +96,7 @@ class AcmeClientTest {
             assertThat(first.at().orElseThrow()).isBetween(now.plus(Duration.ofDays(1)), issued.end());
             assertThat(client.renewal(issued.renewing(first), now, 0.9).at()).isEqualTo(first.at());
 
-            revoke(port, issued, Chains.keys(order.keys()));
+            revoke(port, issued, CertificateChains.keys(order.keys()));
 
             assertThat(client.renewal(issued.renewing(first), now, 0.9).at().orElseThrow())
                     .isBefore(Instant.now());
@@ -137,7 +137,7 @@ class AcmeClientTest {
     @Test
     void anUnknownRootNamesItsOption() throws Exception {
         HttpsServer server = authority(HttpExchange::close);
-        issuer = LocalAuthority.create(Instant.now());
+        issuer = LocalCa.create(Instant.now());
         try (AcmeClient client = client(server.getAddress().getPort())) {
             assertThatThrownBy(() -> client.order(HOST, Optional.empty(), Optional.empty()))
                     .hasMessageEndingWith("--directory-ca FILE");

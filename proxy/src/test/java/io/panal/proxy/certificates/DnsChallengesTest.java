@@ -99,10 +99,10 @@ class DnsChallengesTest implements CertificateIssuer.Log {
             Thread.sleep(50);
         }
         int port = FreePort.of("tcp");
-        Issuer issuer = LocalAuthority.create(Instant.now());
+        Issuer issuer = LocalCa.create(Instant.now());
         Files.writeString(
                 place.resolve("own.pem"),
-                new LocalAuthority(issuer).issue("localhost", Instant.now()).pem());
+                new LocalCa(issuer).issue("localhost", Instant.now()).pem());
         Files.writeString(place.resolve("pebble.json"), """
                 {"pebble": {"listenAddress": "localhost:%d", "certificate": "own.pem", "privateKey": "own.pem", "retryAfter": {"authz": 1, "order": 1},
                 "externalAccountBindingRequired": true, "externalAccountMACKeys": {"ana": "%s"}}}""".formatted(port, KEY));
@@ -164,7 +164,7 @@ class DnsChallengesTest implements CertificateIssuer.Log {
         put(Secret.created(
                 new Id<>(label), new Secret.SecretSpec(label, Map.of(), data, Optional.empty(), Optional.empty())));
         settings.put(label, label);
-        var authority = new Cluster.Authority(
+        var authority = new Cluster.RootCa(
                 "", "", new Cluster.JoinTokens("", ""), new Node.TlsInfo("", "", ""), Optional.empty(), "");
         put(new Cluster(
                 new Id<>("swarm"),
@@ -236,7 +236,7 @@ class DnsChallengesTest implements CertificateIssuer.Log {
     }
 
     private List<?> cloudflare(HttpExchange exchange, List<Certificate.TxtRecord> records) throws IOException {
-        var server = new Rfc2136(new Credentials("knot", rfc2136));
+        var server = new Rfc2136(new ProviderCredentials("knot", rfc2136));
         Name zone = Name.fromString("example.net.");
         switch (exchange.getRequestMethod() + " " + exchange.getRequestURI()) {
             case "GET /zones?name=example.net" -> {

@@ -360,7 +360,7 @@ class GuardsTest extends HaproxyHarness {
         Set<Id<Service>> web = Set.of(new Id<>("web1"));
         var calls = new AtomicInteger();
         counter.onWaiting(calls::incrementAndGet);
-        counted = Optional.of(new NetworkOrders.Counted(true));
+        counted = Optional.of(new NetworkOrders.RequestCounting(true));
         replaced = Set.of("web1");
         serve("a.test:8080|allow=127.0.0.1/32");
 
@@ -420,7 +420,7 @@ class GuardsTest extends HaproxyHarness {
     /// On a busy host the daemon answers late.
     @Test
     void aRequestThatWakesAServiceOutlastsASilentDaemon() throws Exception {
-        counted = Optional.of(new NetworkOrders.Counted(true));
+        counted = Optional.of(new NetworkOrders.RequestCounting(true));
         replaced = Set.of("web1");
         serve("a.test:8080");
         var heard = new CountDownLatch(1);

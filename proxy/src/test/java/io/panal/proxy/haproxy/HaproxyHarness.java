@@ -46,7 +46,7 @@ abstract class HaproxyHarness {
 
     Haproxy haproxy;
     RequestCounter counter;
-    Optional<NetworkOrders.Counted> counted = Optional.empty();
+    Optional<NetworkOrders.RequestCounting> counted = Optional.empty();
     Map<String, String> settings = Map.of();
     TraefikFiles traefikFiles = TraefikFiles.NONE;
     List<String> taskAddresses = List.of("127.0.0.1");
@@ -124,8 +124,8 @@ abstract class HaproxyHarness {
         List<NetworkOrders.Backend> tasks = taskAddresses.stream()
                 .map(address -> new NetworkOrders.Backend("task", address, List.of()))
                 .toList();
-        List<NetworkOrders.Balanced> balanced = specs.stream()
-                .map(spec -> new NetworkOrders.Balanced(
+        List<NetworkOrders.BalancedService> balanced = specs.stream()
+                .map(spec -> new NetworkOrders.BalancedService(
                         new Id<>(spec.name()),
                         spec.name(),
                         List.of(),
@@ -145,9 +145,9 @@ abstract class HaproxyHarness {
                 new NetworkOrders.Https(
                         "thumb",
                         List.of(
-                                new NetworkOrders.Served("a.test", pem),
-                                new NetworkOrders.Served("www.a.test", pem),
-                                new NetworkOrders.Served(Route.DEFAULT_CERTIFICATE_HOST, pem)),
+                                new NetworkOrders.ServedCertificate("a.test", pem),
+                                new NetworkOrders.ServedCertificate("www.a.test", pem),
+                                new NetworkOrders.ServedCertificate(Route.DEFAULT_CERTIFICATE_HOST, pem)),
                         List.of(),
                         List.of("own"),
                         new HttpsSettings(settings)),

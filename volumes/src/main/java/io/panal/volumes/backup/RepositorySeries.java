@@ -20,22 +20,22 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
     private static final int NUMBER_MAX = 50;
 
     /// A snapshot and where it is.
-    record Found(Repository repository, Backup backup) {}
+    record LocatedBackup(Repository repository, Backup backup) {}
 
     /// The snapshots with a tag, oldest first.
     ///
     /// @throws IOException also if none of the repositories exists
     public List<Backup> list(String tag) throws IOException, InterruptedException {
-        return all(tag).stream().map(Found::backup).toList();
+        return all(tag).stream().map(LocatedBackup::backup).toList();
     }
 
-    List<Found> all(String tag) throws IOException, InterruptedException {
-        List<Found> all = new ArrayList<>();
+    List<LocatedBackup> all(String tag) throws IOException, InterruptedException {
+        List<LocatedBackup> all = new ArrayList<>();
         boolean exists = false;
         for (int number = 1, gap = 0; gap < GAP_MAX && number <= NUMBER_MAX; number++) {
             Repository repository = first.numbered(number);
             Optional<List<Backup>> backups = listed(repository, tag);
-            backups.orElse(List.of()).forEach(backup -> all.add(new Found(repository, backup)));
+            backups.orElse(List.of()).forEach(backup -> all.add(new LocatedBackup(repository, backup)));
             gap = backups.isEmpty() ? gap + 1 : 0;
             exists |= backups.isPresent();
         }
@@ -46,9 +46,9 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
         return all;
     }
 
-    Found find(String tag, String snapshot) throws IOException, InterruptedException {
-        List<Found> all = all(tag);
-        Backup requested = Backup.among(all.stream().map(Found::backup).toList(), snapshot)
+    LocatedBackup find(String tag, String snapshot) throws IOException, InterruptedException {
+        List<LocatedBackup> all = all(tag);
+        Backup requested = Backup.among(all.stream().map(LocatedBackup::backup).toList(), snapshot)
                 .orElseThrow(() ->
                         new IOException("%s has no snapshot %.8s with the tag %s".formatted(first, snapshot, tag)));
         return all.stream()

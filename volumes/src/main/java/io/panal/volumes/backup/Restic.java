@@ -72,11 +72,11 @@ public final class Restic implements Closeable {
         void writeTo(OutputStream to) throws IOException;
     }
 
-    private final class Failure extends IOException {
+    private final class ResticException extends IOException {
         private static final long serialVersionUID = 1L;
         private final ResticFailure kind;
 
-        Failure(ResticFailure kind, String said) {
+        ResticException(ResticFailure kind, String said) {
             super("%s %s%s".formatted(repository, kind.sentence(), quoted(said)));
             this.kind = kind;
         }
@@ -110,7 +110,7 @@ public final class Restic implements Closeable {
             try {
                 String _ = briefly(List.of("init"), Deadline.after(setup.silence()));
                 return;
-            } catch (Failure failure) {
+            } catch (ResticException failure) {
                 // Another repository's restic may just have created the bucket.
                 if (attempt == 2 || failure.kind != ResticFailure.OTHER) {
                     throw failure;
@@ -123,7 +123,7 @@ public final class Restic implements Closeable {
     Optional<List<Backup>> listIfPresent(String tag) throws IOException, InterruptedException {
         try {
             return Optional.of(list(tag));
-        } catch (Failure failure) {
+        } catch (ResticException failure) {
             if (failure.kind != ResticFailure.MISSING) {
                 throw failure;
             }
@@ -144,7 +144,7 @@ public final class Restic implements Closeable {
         try {
             awaitResponse();
             return true;
-        } catch (Failure failure) {
+        } catch (ResticException failure) {
             if (failure.kind != ResticFailure.MISSING) {
                 throw failure;
             }
@@ -158,7 +158,7 @@ public final class Restic implements Closeable {
             try {
                 String _ = briefly(List.of("cat", "config", "--no-lock"), deadline);
                 return;
-            } catch (Failure failure) {
+            } catch (ResticException failure) {
                 if (failure.kind != ResticFailure.SILENT
                         || deadline.left().compareTo(RETRY_DELAY.multipliedBy(2)) < 0) {
                     throw failure;
@@ -320,7 +320,7 @@ public final class Restic implements Closeable {
         for (int failures = 0; ; failures++) {
             try {
                 return attempt.make();
-            } catch (Failure failure) {
+            } catch (ResticException failure) {
                 if (failure.kind != ResticFailure.LOCKED || failures == 2) {
                     throw failure;
                 }
@@ -361,7 +361,7 @@ public final class Restic implements Closeable {
             while (!restic.await(POLL_INTERVAL)) {
                 refuseLasting(restic);
                 if (deadline.isOver()) {
-                    throw new Failure(ResticFailure.SILENT, restic.errors());
+                    throw new ResticException(ResticFailure.SILENT, restic.errors());
                 }
             }
             return result(restic);
@@ -388,7 +388,7 @@ public final class Restic implements Closeable {
             refuseLasting(restic);
             written.accept(restic.writtenBytes());
             if (stuck.isOver()) {
-                throw new Failure(ResticFailure.SILENT, restic.errors());
+                throw new ResticException(ResticFailure.SILENT, restic.errors());
             }
             if (idle.isOver()) {
                 awaitResponse();
@@ -397,10 +397,10 @@ public final class Restic implements Closeable {
         }
     }
 
-    private void refuseLasting(ResticProcess restic) throws Failure {
+    private void refuseLasting(ResticProcess restic) throws ResticException {
         String said = restic.errors();
         if (ResticFailure.of(said).isLasting()) {
-            throw new Failure(ResticFailure.of(said), said);
+            throw new ResticException(ResticFailure.of(said), said);
         }
     }
 
@@ -422,7 +422,7 @@ public final class Restic implements Closeable {
             String said = Optional.of(sshErrors() + restic.errors())
                     .filter(text -> !text.isEmpty())
                     .orElse("ended with status " + restic.status());
-            throw new Failure(ResticFailure.of(said), said);
+            throw new ResticException(ResticFailure.of(said), said);
         }
     }
 

@@ -3,7 +3,7 @@ package io.panal.volumes.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.core.text.Printable;
-import io.panal.images.outside.Outside;
+import io.panal.images.outside.OutboundSettings;
 import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.memory.MemoryExhaustedException;
 import io.panal.kernel.system.Priority;
@@ -54,7 +54,7 @@ final class ResticProcess implements AutoCloseable {
         words.addAll(command);
         var builder = new ProcessBuilder(words).directory(directory.toFile());
         builder.environment().keySet().retainAll(List.of("PATH"));
-        builder.environment().putAll(Outside.ofProcess().variables());
+        builder.environment().putAll(OutboundSettings.ofProcess().variables());
         builder.environment().putAll(environment);
         var started = new CompletableFuture<Process>();
         // The kernel sends that signal when the thread ends that started the process, so this one waits for it.

@@ -49,7 +49,7 @@ public final class SwarmBackups {
     }
 
     /// @param keep the rules of retention, for this swarm's snapshots
-    public Saved save(View view, List<Image> images, Map<String, Integer> keep)
+    public BackupResult save(View view, List<Image> images, Map<String, Integer> keep)
             throws IOException, InterruptedException {
         String author = Repositories.author(view.cluster().orElseThrow());
         List<String> tags = new ArrayList<>(List.of(TAG, Backup.AUTHOR + author));
@@ -61,7 +61,7 @@ public final class SwarmBackups {
                     String _ = restic.save(ARCHIVE, image.archive(), List.of(IMAGES, IMAGE + image.name()));
                 }
             }
-            Saved saved = new Saved(restic.save(FILE, to -> write(view, to), tags), "", 0)
+            BackupResult saved = new BackupResult(restic.save(FILE, to -> write(view, to), tags), "", 0)
                     .retaining(restic, TAG + "," + Backup.AUTHOR + author, keep);
             if (!keep.isEmpty() && saved.notice().isEmpty()) {
                 Set<String> needed = restic.list(TAG).stream()

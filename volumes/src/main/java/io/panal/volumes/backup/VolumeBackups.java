@@ -46,7 +46,7 @@ public final class VolumeBackups {
     private final Containers containers;
     private final Path root;
     private final Restic.Setup setup;
-    private final VolumeUsers users;
+    private final VolumeContainers users;
     private final VolumeCommands commands;
     /// Each local copy must see the room that the others have taken.
     private final ReentrantLock copying = new ReentrantLock(true);
@@ -62,7 +62,7 @@ public final class VolumeBackups {
         }
     }
 
-    private record Piece(Part part, Method method, Restic restic, Workplace work) {}
+    private record PreparedPart(Part part, Method method, Restic restic, ScratchDirectory work) {}
 
     /// @param root an own directory on the volumes' file system
     /// @param silence usually [#SILENCE_LIMIT]
@@ -70,11 +70,11 @@ public final class VolumeBackups {
         this.containers = containers;
         this.root = root;
         this.setup = setup;
-        users = new VolumeUsers(containers, root.resolve("paused"));
+        users = new VolumeContainers(containers, root.resolve("paused"));
         commands = new VolumeCommands(containers, users, silence);
     }
 
-    public VolumeRestores restores(Trials trials) {
+    public VolumeRestores restores(BackupTrials trials) {
         return new VolumeRestores(containers, commands, root, setup, trials);
     }
 
@@ -92,7 +92,7 @@ public final class VolumeBackups {
             if (Files.isDirectory(root)) {
                 try (Stream<Path> works = Files.list(root)) {
                     for (Path work : works.toList()) {
-                        new Workplace(work, commands).close();
+                        new ScratchDirectory(work, commands).close();
                     }
                 }
             }
@@ -128,7 +128,7 @@ public final class VolumeBackups {
         if (settings.text(Label.VOLUME_FLUSH).isEmpty()) {
             return;
         }
-        try (Workplace work = Workplace.in(root, commands)) {
+        try (ScratchDirectory work = ScratchDirectory.in(root, commands)) {
             commands.flush(data, settings.text(Label.VOLUME_FLUSH), work.note());
         } catch (IOException failed) {
             throw new CopyRefusedException(String.valueOf(failed.getMessage()));
@@ -136,7 +136,7 @@ public final class VolumeBackups {
     }
 
     /// Runs work while no container of the volumes runs. Pauses take turns, and [#recover] ends a killed daemon's.
-    public Pause whileFrozen(List<Path> data, Pause.Work work) throws IOException, InterruptedException {
+    public Pause whileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
         return users.whileFrozen(data, work);
     }
 
@@ -144,23 +144,23 @@ public final class VolumeBackups {
     ///
     /// @param mayPause whether the leader allows a pause at present; the call waits for that
     /// @return the results, in the order of the parts
-    public List<Saved> backUp(List<Part> parts, BooleanSupplier mayPause) throws IOException, InterruptedException {
-        try (var open = new Workplace.Stack()) {
-            List<Piece> pieces = new ArrayList<>();
+    public List<BackupResult> backUp(List<Part> parts, BooleanSupplier mayPause) throws IOException, InterruptedException {
+        try (var open = new ScratchDirectory.ResourceStack()) {
+            List<PreparedPart> pieces = new ArrayList<>();
             for (Part part : parts) {
                 // First, so that a wrong password pauses nothing.
                 var series = new RepositorySeries(repository(part.order().repository()), setup);
-                pieces.add(new Piece(
+                pieces.add(new PreparedPart(
                         part,
                         method(part),
                         open.add(limited(
                                 () -> series.open(tag(part.name()), part.order().author()))),
-                        open.add(Workplace.in(root, commands))));
+                        open.add(ScratchDirectory.in(root, commands))));
             }
             capture(pieces, mayPause);
-            List<Saved> saved = new ArrayList<>();
+            List<BackupResult> saved = new ArrayList<>();
             boolean isShrunken = false;
-            for (Piece piece : pieces) {
+            for (PreparedPart piece : pieces) {
                 saved.add(save(piece, parts));
                 long plausibleBytes = piece.part().order().plausibleBytes();
                 isShrunken |= Volume.Size.isShrunken(saved.getLast().sizeBytes(), plausibleBytes);
@@ -173,11 +173,11 @@ public final class VolumeBackups {
         }
     }
 
-    private interface Call<T> {
+    private interface ResticCall<T> {
         T make() throws IOException, InterruptedException;
     }
 
-    private <T> T limited(Call<T> call) throws IOException, InterruptedException {
+    private <T> T limited(ResticCall<T> call) throws IOException, InterruptedException {
         restics.acquire();
         try {
             return call.make();
@@ -197,17 +197,17 @@ public final class VolumeBackups {
     }
 
     /// Makes the copies and snapshots. The containers rest only for the last local copy, never for the repository.
-    private void capture(List<Piece> pieces, BooleanSupplier mayPause) throws IOException, InterruptedException {
-        List<Piece> still = pieces.stream()
+    private void capture(List<PreparedPart> pieces, BooleanSupplier mayPause) throws IOException, InterruptedException {
+        List<PreparedPart> still = pieces.stream()
                 .filter(piece -> piece.method() == Method.PAUSE || piece.method() == Method.SNAPSHOT)
                 .toList();
         if (still.isEmpty()) {
             return;
         }
         copying.lockInterruptibly();
-        try (var open = new Workplace.Stack()) {
-            List<Pause.Work> lasts = new ArrayList<>();
-            for (Piece piece : still) {
+        try (var open = new ScratchDirectory.ResourceStack()) {
+            List<Pause.Action> lasts = new ArrayList<>();
+            for (PreparedPart piece : still) {
                 Path work = piece.work().path();
                 if (piece.method() == Method.SNAPSHOT) {
                     lasts.add(() -> Subvolumes.snapshot(piece.part().data(), work.resolve(DATA)));
@@ -220,8 +220,8 @@ public final class VolumeBackups {
                     lasts.add(() -> sender.copyTo(Pass.LAST, work));
                 }
             }
-            Pause.Work all = () -> {
-                for (Pause.Work last : lasts) {
+            Pause.Action all = () -> {
+                for (Pause.Action last : lasts) {
                     last.run();
                 }
             };
@@ -255,7 +255,7 @@ public final class VolumeBackups {
         }
     }
 
-    private Saved save(Piece piece, List<Part> all) throws IOException, InterruptedException {
+    private BackupResult save(PreparedPart piece, List<Part> all) throws IOException, InterruptedException {
         Part part = piece.part();
         Path source = source(piece);
         long sizeBytes = FileTrees.sizeBytes(source);
@@ -267,15 +267,15 @@ public final class VolumeBackups {
                 Backup.BYTES + sizeBytes));
         all.stream().filter(other -> !other.equals(part)).forEach(other -> tags.add(Backup.COMPANION + other.name()));
         tags.addAll(part.order().tags());
-        try (Workplace _ = piece.work()) {
-            return new Saved(
+        try (ScratchDirectory _ = piece.work()) {
+            return new BackupResult(
                     limited(() -> piece.restic().save(source, tags, piece.method() == Method.LIVE)), "", sizeBytes);
         }
     }
 
-    private Path source(Piece piece) throws IOException, InterruptedException {
+    private Path source(PreparedPart piece) throws IOException, InterruptedException {
         Path data = piece.part().data();
-        Workplace work = piece.work();
+        ScratchDirectory work = piece.work();
         Optional<String> nested = piece.method() == Method.SNAPSHOT ? Subvolumes.nested(data) : Optional.empty();
         if (nested.isPresent()) {
             throw new IOException(
@@ -297,7 +297,7 @@ public final class VolumeBackups {
     }
 
     /// Empty snapshots must not push the good ones out.
-    private Saved retain(Piece piece, Saved saved) throws IOException, InterruptedException {
+    private BackupResult retain(PreparedPart piece, BackupResult saved) throws IOException, InterruptedException {
         VolumeOrder.Backup order = piece.part().order();
         return saved.sizeBytes() == 0
                 ? saved

@@ -19,7 +19,7 @@ import io.panal.core.text.Durations;
 import io.panal.core.text.Printable;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.time.StallDeadline;
-import io.panal.volumes.transfer.Space;
+import io.panal.volumes.transfer.DiskSpacePolicy;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileStore;
@@ -41,17 +41,17 @@ final class VolumeCommands {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final Containers containers;
-    private final VolumeUsers users;
+    private final VolumeContainers users;
     private final Duration silence;
     private final List<String> admitted;
 
     /// @param silence how long a command may go on without output. Loading has no limit, because it prints nothing for
     ///   hours
-    VolumeCommands(Containers containers, VolumeUsers users, Duration silence) {
+    VolumeCommands(Containers containers, VolumeContainers users, Duration silence) {
         this(containers, users, silence, List.of());
     }
 
-    private VolumeCommands(Containers containers, VolumeUsers users, Duration silence, List<String> admitted) {
+    private VolumeCommands(Containers containers, VolumeContainers users, Duration silence, List<String> admitted) {
         this.admitted = admitted;
         this.silence = silence;
         this.containers = containers;
@@ -67,7 +67,7 @@ final class VolumeCommands {
     ///
     /// @param label that has the command
     /// @param note a file that names its process while it runs
-    private record Run(Setting<String> label, String command, Optional<Path> input, Output output, DurableFile note) {
+    private record Invocation(Setting<String> label, String command, Optional<Path> input, Output output, DurableFile note) {
         String kind() {
             return label.key().substring(label.key().lastIndexOf('.') + 1);
         }
@@ -81,14 +81,14 @@ final class VolumeCommands {
     void dump(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
         try (OutputStream to = Files.newOutputStream(file)) {
             FileStore disk = Files.getFileStore(file);
-            long reserve = Space.reserveBeside(disk);
+            long reserve = DiskSpacePolicy.reserveBeside(disk);
             Output guarded = bytes -> {
                 if (disk.getUsableSpace() < reserve) {
                     throw new IOException("this node's disk has no room for the dump: free some space, and try again");
                 }
                 to.write(bytes);
             };
-            run(data, new Run(Label.BACKUP_DUMP, command, Optional.empty(), guarded, note));
+            run(data, new Invocation(Label.BACKUP_DUMP, command, Optional.empty(), guarded, note));
         }
         if (Files.size(file) == 0) {
             throw new IOException("the dump command printed nothing: make it write to its standard output");
@@ -96,23 +96,23 @@ final class VolumeCommands {
     }
 
     void load(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
-        run(data, new Run(Label.BACKUP_LOAD, command, Optional.of(file), _ -> {}, note));
+        run(data, new Invocation(Label.BACKUP_LOAD, command, Optional.of(file), _ -> {}, note));
     }
 
     void check(Path data, String command, DurableFile note) throws IOException, InterruptedException {
-        run(data, new Run(Label.BACKUP_CHECK, command, Optional.empty(), _ -> {}, note));
+        run(data, new Invocation(Label.BACKUP_CHECK, command, Optional.empty(), _ -> {}, note));
     }
 
     /// Does nothing if no container is ready for it.
     void flush(Path data, String command, DurableFile note) throws IOException, InterruptedException {
-        var flush = new Run(Label.VOLUME_FLUSH, command, Optional.empty(), _ -> {}, note);
+        var flush = new Invocation(Label.VOLUME_FLUSH, command, Optional.empty(), _ -> {}, note);
         if (!candidates(data, flush).isEmpty()) {
             run(data, flush);
         }
     }
 
     /// The first container that has the program runs it: tasks first, and of those the ones that can write.
-    private void run(Path data, Run run) throws IOException, InterruptedException {
+    private void run(Path data, Invocation run) throws IOException, InterruptedException {
         String failure =
                 "the %s command needs a running and healthy task that mounts the volume with that label: see `panal service why`"
                         .formatted(run.kind());
@@ -139,7 +139,7 @@ final class VolumeCommands {
     }
 
     /// Whoever wrote a label may not be allowed into the volume's other containers. The leader chooses a trial's.
-    private boolean mayRun(Container container, Path data, Run run) {
+    private boolean mayRun(Container container, Path data, Invocation run) {
         var origin = container.plan().origin();
         return origin.owner() instanceof Owner.Trial
                 ? admitted.contains(container.id())
@@ -150,11 +150,11 @@ final class VolumeCommands {
                                 .equals(run.command()));
     }
 
-    private List<Container> candidates(Path data, Run run) {
+    private List<Container> candidates(Path data, Invocation run) {
         return users.of(data).stream()
                 .filter(container -> mayRun(container, data, run))
                 .map(containers::afterBriefPause)
-                .filter(container -> !VolumeUsers.isPaused(container))
+                .filter(container -> !VolumeContainers.isPaused(container))
                 // Without its network, a trial's health check may never pass.
                 .filter(container -> container.plan().origin().owner() instanceof Owner.Trial
                         || container
@@ -163,11 +163,11 @@ final class VolumeCommands {
                                 .isEmpty())
                 .sorted(Comparator.comparing((Container container) -> !container.isOfTask())
                         .thenComparing(
-                                container -> VolumeUsers.mounts(container, data).allMatch(MountPlan.Volume::readOnly)))
+                                container -> VolumeContainers.mounts(container, data).allMatch(MountPlan.Volume::readOnly)))
                 .toList();
     }
 
-    private int status(Container container, Run run, StringBuilder errors) throws IOException, InterruptedException {
+    private int status(Container container, Invocation run, StringBuilder errors) throws IOException, InterruptedException {
         var plan = new ExecPlan(
                 List.of("sh", "-c", run.command()),
                 List.of(),

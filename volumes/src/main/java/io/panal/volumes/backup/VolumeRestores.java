@@ -10,7 +10,7 @@ import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.OpenFile;
 import io.panal.kernel.time.Deadline;
 import io.panal.volumes.transfer.Progress;
-import io.panal.volumes.transfer.Space;
+import io.panal.volumes.transfer.DiskSpacePolicy;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -37,9 +37,9 @@ public final class VolumeRestores {
     private final VolumeCommands commands;
     private final Path root;
     private final Restic.Setup setup;
-    private final Trials trials;
+    private final BackupTrials trials;
 
-    VolumeRestores(Containers containers, VolumeCommands commands, Path root, Restic.Setup setup, Trials trials) {
+    VolumeRestores(Containers containers, VolumeCommands commands, Path root, Restic.Setup setup, BackupTrials trials) {
         this.containers = containers;
         this.commands = commands;
         this.root = root;
@@ -52,7 +52,7 @@ public final class VolumeRestores {
     public void restore(
             VolumeOrder.FromBackup source, Optional<VolumeOrder.Trial> loader, Path staging, Progress progress)
             throws IOException, InterruptedException {
-        RepositorySeries.Found found = find(source);
+        RepositorySeries.LocatedBackup found = find(source);
         if (isDump(found.backup()) && loader.isEmpty()) {
             throw noLoader(found.backup());
         }
@@ -77,9 +77,9 @@ public final class VolumeRestores {
 
     private void load(VolumeOrder.Trial loader, Path staging) throws IOException, InterruptedException {
         Path data = staging.resolve(DATA);
-        try (Workplace work = Workplace.in(root, commands);
-                Trials.Running trial = trials.open(loader.services())) {
-            new Attempt(work, trial, Map.of(loader.volume(), data))
+        try (ScratchDirectory work = ScratchDirectory.in(root, commands);
+                BackupTrials.OpenTrial trial = trials.open(loader.services())) {
+            new TrialRun(work, trial, Map.of(loader.volume(), data))
                     .start(loader.services())
                     .load(data, loader.load(), staging.resolve(DUMP));
             List<String> others = trial.stop();
@@ -113,11 +113,11 @@ public final class VolumeRestores {
                 .toList();
         List<String> gaps = new ArrayList<>(
                 checks.stream().flatMap(check -> check.gaps().stream()).toList());
-        try (Workplace work = Workplace.in(root, commands);
-                Trials.Running trial = trials.open(
+        try (ScratchDirectory work = ScratchDirectory.in(root, commands);
+                BackupTrials.OpenTrial trial = trials.open(
                         Stream.concat(services.stream(), partners.stream().map(VolumeOrder.Partner::service))
                                 .toList())) {
-            var attempt = new Attempt(work, trial, Map.of());
+            var attempt = new TrialRun(work, trial, Map.of());
             for (VolumeOrder.Check check : checks) {
                 attempt.restore(
                         new VolumeOrder.Copy(check.source(), check.trial().load()));
@@ -144,13 +144,13 @@ public final class VolumeRestores {
     }
 
     /// One trial with the data that it has so far.
-    private final class Attempt {
-        private final Workplace work;
-        private final Trials.Running trial;
+    private final class TrialRun {
+        private final ScratchDirectory work;
+        private final BackupTrials.OpenTrial trial;
         private final Map<String, Path> data;
         private Deadline patience = Deadline.after(Duration.ZERO);
 
-        Attempt(Workplace work, Trials.Running trial, Map<String, Path> data) {
+        TrialRun(ScratchDirectory work, BackupTrials.OpenTrial trial, Map<String, Path> data) {
             this.work = work;
             this.trial = trial;
             this.data = new LinkedHashMap<>(data);
@@ -211,12 +211,12 @@ public final class VolumeRestores {
     }
 
     private void unpackBeside(VolumeOrder.Copy copy, Path staging) throws IOException, InterruptedException {
-        RepositorySeries.Found found = find(copy.source());
+        RepositorySeries.LocatedBackup found = find(copy.source());
         if (isDump(found.backup()) && copy.load().isEmpty()) {
             throw noLoader(found.backup());
         }
         FileStore disk = Files.getFileStore(staging);
-        long needed = found.backup().sizeBytes().orElse(0L) + Space.reserveBeside(disk);
+        long needed = found.backup().sizeBytes().orElse(0L) + DiskSpacePolicy.reserveBeside(disk);
         if (needed > disk.getUsableSpace()) {
             throw new IOException("the check needs %s on the volume's disk, which has %s free: free some space"
                     .formatted(Sizes.decimal(needed), Sizes.decimal(disk.getUsableSpace())));
@@ -224,7 +224,7 @@ public final class VolumeRestores {
         unpack(found, staging, (_, _) -> {});
     }
 
-    private RepositorySeries.Found find(VolumeOrder.FromBackup source) throws IOException, InterruptedException {
+    private RepositorySeries.LocatedBackup find(VolumeOrder.FromBackup source) throws IOException, InterruptedException {
         return new RepositorySeries(VolumeBackups.repository(source.repository()), setup)
                 .find(VolumeBackups.tag(source.volume()), source.snapshot());
     }
@@ -233,7 +233,7 @@ public final class VolumeRestores {
     ///
     /// Every node that has had the volume can write any snapshot of it. So restic follows no link, and only the
     /// expected file or directory gets into `staging`, whose other names are the daemon's.
-    private void unpack(RepositorySeries.Found found, Path staging, Progress progress)
+    private void unpack(RepositorySeries.LocatedBackup found, Path staging, Progress progress)
             throws IOException, InterruptedException {
         Backup backup = found.backup();
         boolean isDump = isDump(backup);
@@ -244,7 +244,7 @@ public final class VolumeRestores {
         FileTrees.delete(staging.resolve(DUMP));
         Subvolumes.create((isDump ? staging : unpacked).resolve(DATA));
         try (var restic = new Restic(found.repository(), setup);
-                Workplace work = Workplace.in(root, commands)) {
+                ScratchDirectory work = ScratchDirectory.in(root, commands)) {
             restic.restore(
                     backup,
                     work.confined(Files.createDirectories(unpacked), "rw"),

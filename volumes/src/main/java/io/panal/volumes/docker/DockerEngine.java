@@ -3,7 +3,7 @@ package io.panal.volumes.docker;
 import io.panal.core.codec.Codec;
 import io.panal.http.ParsedResponse;
 import io.panal.kernel.system.Interrupts;
-import io.panal.kernel.system.Questions;
+import io.panal.kernel.system.ParallelQueries;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.UnixDomainSocketAddress;
@@ -34,26 +34,26 @@ record DockerEngine(Path socket) {
     /// Limits the reported containers, which must fit into one message with the volumes.
     private static final int CONTAINERS_MAX = 300;
 
-    record Described(String name, String driver, String mountpoint, Map<String, String> labels) {
+    record VolumeInfo(String name, String driver, String mountpoint, Map<String, String> labels) {
         boolean isLocal() {
             return driver.equals("local");
         }
     }
 
-    private record Listed(List<Described> volumes) {}
+    private record VolumeList(List<VolumeInfo> volumes) {}
 
-    List<Described> volumes() throws IOException {
-        return ask("GET /volumes", new byte[0], Listed.class)
-                .map(Listed::volumes)
+    List<VolumeInfo> volumes() throws IOException {
+        return ask("GET /volumes", new byte[0], VolumeList.class)
+                .map(VolumeList::volumes)
                 .orElse(List.of());
     }
 
-    Optional<Described> find(String name) throws IOException {
-        return ask("GET /volumes/" + name, new byte[0], Described.class);
+    Optional<VolumeInfo> find(String name) throws IOException {
+        return ask("GET /volumes/" + name, new byte[0], VolumeInfo.class);
     }
 
-    Described create(String name, Map<String, String> labels) throws IOException {
-        return ask("POST /volumes/create", Codec.JSON.write(Map.of("Name", name, "Labels", labels)), Described.class)
+    VolumeInfo create(String name, Map<String, String> labels) throws IOException {
+        return ask("POST /volumes/create", Codec.JSON.write(Map.of("Name", name, "Labels", labels)), VolumeInfo.class)
                 .orElseThrow(() -> new IOException("Docker did not create volume %s: see its log".formatted(name)));
     }
 
@@ -66,7 +66,7 @@ record DockerEngine(Path socket) {
                 users.computeIfAbsent(mount.path("Name").asString(""), _ -> new ArrayList<>())
                         .add(new DockerVolume.User(
                                 nameOf(container),
-                                labels.path(Carrier.STACK).asString(""),
+                                labels.path(VolumeCarrier.STACK).asString(""),
                                 labels.path("com.docker.swarm.service.name").asString(""),
                                 labels.path("com.docker.swarm.task.id").asString(""),
                                 mount.path("Destination").asString(""),
@@ -129,7 +129,7 @@ record DockerEngine(Path socket) {
     private <T> Optional<T> ask(String request, byte[] body, Class<T> type) throws IOException {
         Callable<Optional<T>> question = () -> exchange(request, body).map(json -> Codec.JSON.read(json, type));
         try {
-            return Questions.askAll(List.of(socket), _ -> question, TIMEOUT)
+            return ParallelQueries.askAll(List.of(socket), _ -> question, TIMEOUT)
                     .getFirst()
                     .get();
         } catch (CancellationException _) {

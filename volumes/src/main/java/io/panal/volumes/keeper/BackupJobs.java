@@ -4,7 +4,7 @@ import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.VolumeSettings;
 import io.panal.kernel.memory.MemoryOwner;
-import io.panal.volumes.backup.Saved;
+import io.panal.volumes.backup.BackupResult;
 import io.panal.volumes.backup.VolumeBackups;
 import io.panal.volumes.backup.VolumeRestores;
 import java.io.IOException;
@@ -28,7 +28,7 @@ final class BackupJobs {
     private volatile Set<String> awaitingBudget = Set.of();
 
     /// @param saved the results, by the volumes' names; filled before the job ends
-    private record Run(Job job, List<VolumeOrder> orders, Map<String, VolumeReports.News> saved) {
+    private record Run(VolumeJob job, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> saved) {
         boolean concerns(List<VolumeOrder> others) {
             return orders.stream()
                     .anyMatch(order ->
@@ -85,11 +85,11 @@ final class BackupJobs {
             if (run != null) {
                 jobOrders.forEach(order -> run.report(order).ifPresent(reports::add));
             } else if (runs.values().stream().noneMatch(other -> other.concerns(jobOrders))) {
-                Map<String, VolumeReports.News> saved = new ConcurrentHashMap<>();
+                Map<String, VolumeReports.OrderStatus> saved = new ConcurrentHashMap<>();
                 runs.put(
                         id,
                         new Run(
-                                new Job(
+                                new VolumeJob(
                                         id,
                                         _ -> MemoryOwner.ofVolume(
                                                         jobOrders.getFirst().name())
@@ -102,13 +102,13 @@ final class BackupJobs {
         return reports;
     }
 
-    private VolumeReports.News run(String id, List<VolumeOrder> orders, Map<String, VolumeReports.News> saved)
+    private VolumeReports.OrderStatus run(String id, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> saved)
             throws IOException, InterruptedException {
         List<VolumeOrder.Check> checks = orders.stream()
                 .flatMap(order -> ownership(order).check().stream())
                 .toList();
         if (checks.isEmpty()) {
-            List<Saved> results = backups.backUp(
+            List<BackupResult> results = backups.backUp(
                     orders.stream()
                             .map(order -> new VolumeBackups.Part(
                                     copies.data(order.name()),
@@ -117,7 +117,7 @@ final class BackupJobs {
                             .toList(),
                     () -> !awaitingBudget.contains(id));
             for (int at = 0; at < orders.size(); at++) {
-                Saved result = results.get(at);
+                BackupResult result = results.get(at);
                 saved.put(
                         orders.get(at).name(),
                         new VolumeReports.Saved(

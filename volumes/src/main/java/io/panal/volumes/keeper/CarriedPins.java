@@ -1,11 +1,11 @@
 package io.panal.volumes.keeper;
 
 import io.panal.containers.specification.Volumes;
-import io.panal.core.agent.Custody;
+import io.panal.core.agent.VolumeCustody;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Volume;
 import io.panal.kernel.disk.DurableFile;
-import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.VolumeCarrier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 ///
 /// @param orders empty until a leader has sent some
 record CarriedPins(VolumeCopies copies, Supplier<Optional<List<VolumeOrder>>> orders, VolumeKeeper keeper)
-        implements Carrier.Pins {
+        implements VolumeCarrier.Pins {
     @Override
     public void refuseBusy(String name, boolean isLeaving) throws IOException {
         boolean isFrozen = isLeaving && Files.exists(Volumes.frozenMark(copies.data(name)));
@@ -29,7 +29,7 @@ record CarriedPins(VolumeCopies copies, Supplier<Optional<List<VolumeOrder>>> or
                             .formatted(name));
         }
         for (VolumeOrder order : present) {
-            if (!isLeaving && Custody.next(order, copies.held(order)) == Custody.Step.MISSING) {
+            if (!isLeaving && VolumeCustody.next(order, copies.held(order)) == VolumeCustody.Step.MISSING) {
                 throw new IOException(
                         "Panal misses its own files of this name: give them up first with `panal volume forget %s`"
                                 .formatted(name));

@@ -37,7 +37,7 @@ final class StandbyJobs {
 
     private final KeeperHost host;
     private final VolumeCopies copies;
-    private final Receptions receptions;
+    private final IncomingTransfers receptions;
     private final Runnable ended;
     private final Map<String, Run<Goal>> runs = new ConcurrentHashMap<>();
     private final Map<String, Run<Set<TaskImage>>> pulls = new ConcurrentHashMap<>();
@@ -46,15 +46,15 @@ final class StandbyJobs {
         List<Id<Volume>> volumes();
     }
 
-    private record TakeOver(List<Id<Volume>> volumes) implements Goal {}
+    private record Promote(List<Id<Volume>> volumes) implements Goal {}
 
     private record Delete(List<Id<Volume>> volumes) implements Goal {}
 
-    private record Renew(List<Id<Volume>> volumes, long round, VolumeOrder.FromNode source, boolean isLast)
+    private record Replicate(List<Id<Volume>> volumes, long round, VolumeOrder.FromNode source, boolean isLast)
             implements Goal {}
 
     /// @param earlier the failure of the attempt before, which stands until this one has ended
-    private record Run<T>(T goal, Job job, Stopwatch age, Optional<VolumeReports.Failed> earlier) {
+    private record Run<T>(T goal, VolumeJob job, Stopwatch age, Optional<VolumeReports.Failed> earlier) {
         Optional<VolumeReports.Failed> failure() {
             return job.news().isEmpty()
                     ? earlier
@@ -66,7 +66,7 @@ final class StandbyJobs {
         }
     }
 
-    StandbyJobs(KeeperHost host, VolumeCopies copies, Receptions receptions, Runnable ended) {
+    StandbyJobs(KeeperHost host, VolumeCopies copies, IncomingTransfers receptions, Runnable ended) {
         this.host = host;
         this.copies = copies;
         this.receptions = receptions;
@@ -83,7 +83,7 @@ final class StandbyJobs {
             return Optional.empty();
         }
         return Optional.of(Optional.ofNullable(runs.get(ownership.arrival()))
-                .filter(run -> run.goal() instanceof TakeOver)
+                .filter(run -> run.goal() instanceof Promote)
                 .flatMap(Run::failure)
                 .map(failed -> "its standby cannot finish its last round: " + failed.why())
                 .orElse("its standby finishes its last round"));
@@ -115,7 +115,7 @@ final class StandbyJobs {
                             images.isEmpty() ? Optional.empty() : Optional.of(images),
                             desired -> _ -> pull(id, desired))
                     .flatMap(Run::failure);
-            Optional<VolumeReports.News> result = run.filter(latest -> latest.goal() instanceof Renew)
+            Optional<VolumeReports.OrderStatus> result = run.filter(latest -> latest.goal() instanceof Replicate)
                     .flatMap(latest -> latest.job().news());
             Set<String> whole = kept(group).findAny().isPresent() ? readWholeVolumes(id) : Set.of();
             for (VolumeOrder order : group) {
@@ -152,7 +152,7 @@ final class StandbyJobs {
     private Optional<Goal> goal(String id, List<VolumeOrder> group) {
         List<Id<Volume>> owned = volumes(group, VolumeOrder.Own.class);
         if (!owned.isEmpty()) {
-            return Optional.of(new TakeOver(owned));
+            return Optional.of(new Promote(owned));
         }
         List<Id<Volume>> deleted = volumes(group, VolumeOrder.DeleteStandby.class).stream()
                 .filter(volume -> Files.exists(copies.incoming(volume, id)))
@@ -164,13 +164,13 @@ final class StandbyJobs {
                 .filter(keep -> keep.round() > 0)
                 .findFirst()
                 .flatMap(keep -> keep.source()
-                        .map(source -> new Renew(
+                        .map(source -> new Replicate(
                                 volumes(group, VolumeOrder.KeepStandby.class), keep.round(), source, keep.isLast())));
     }
 
     /// @return the run for this goal; empty while the one before it ends
     private <T> Optional<Run<T>> pursue(
-            Map<String, Run<T>> all, String id, Optional<T> goal, Function<T, Job.Work> work) {
+            Map<String, Run<T>> all, String id, Optional<T> goal, Function<T, VolumeJob.Operation> work) {
         Optional<Run<T>> last = Optional.ofNullable(all.get(id));
         Optional<Run<T>> same = last.filter(run -> goal.equals(Optional.of(run.goal())));
         if (same.isPresent() && !isDueAgain(same.get())) {
@@ -181,7 +181,7 @@ final class StandbyJobs {
             return Optional.empty();
         }
         Optional<Run<T>> next = goal.map(desired -> new Run<>(
-                desired, new Job(id, work.apply(desired), ended), Stopwatch.started(), same.flatMap(Run::failure)));
+                desired, new VolumeJob(id, work.apply(desired), ended), Stopwatch.started(), same.flatMap(Run::failure)));
         next.ifPresentOrElse(run -> all.put(id, run), () -> all.remove(id));
         return next;
     }
@@ -190,18 +190,18 @@ final class StandbyJobs {
         return run.isOver()
                 && switch (run.goal()) {
                     // The leader orders the next round; one without news was cancelled.
-                    case Renew _ -> run.job().news().isEmpty();
+                    case Replicate _ -> run.job().news().isEmpty();
                     case Goal _ -> run.age().hasReached(RETRY_DELAY);
                     default -> run.age().hasReached(run.failure().isPresent() ? PULL_RETRY_DELAY : PULL_INTERVAL);
                 };
     }
 
-    private List<VolumeReports.News> news(
+    private List<VolumeReports.OrderStatus> news(
             VolumeOrder order,
             boolean isWhole,
-            Optional<VolumeReports.News> result,
+            Optional<VolumeReports.OrderStatus> result,
             Optional<VolumeReports.Failed> pull) {
-        List<VolumeReports.News> news = new ArrayList<>();
+        List<VolumeReports.OrderStatus> news = new ArrayList<>();
         if (order.role() instanceof VolumeOrder.DeleteStandby(String id)
                 && !Files.exists(copies.incoming(order.volume(), id))
                 && !uses(copies.incoming(order.volume(), id))) {
@@ -239,10 +239,10 @@ final class StandbyJobs {
     }
 
     /// Only the news of a round reach the leader; the disk shows what the others have done.
-    private VolumeReports.News work(String id, Goal goal) throws IOException, InterruptedException {
+    private VolumeReports.OrderStatus work(String id, Goal goal) throws IOException, InterruptedException {
         return switch (goal) {
-            case Renew renew -> renew(id, renew);
-            case TakeOver(List<Id<Volume>> volumes) ->
+            case Replicate renew -> renew(id, renew);
+            case Promote(List<Id<Volume>> volumes) ->
                 SingleUseThread.run(() -> {
                     StandbyCopy standby = copies.standby(id);
                     standby.complete();
@@ -266,7 +266,7 @@ final class StandbyJobs {
         };
     }
 
-    private VolumeReports.News renew(String id, Renew goal) throws IOException, InterruptedException {
+    private VolumeReports.OrderStatus renew(String id, Replicate goal) throws IOException, InterruptedException {
         StandbyCopy standby = copies.standby(id);
         Optional<String> diskFailure = copies.findWriteFailure();
         if (diskFailure.isPresent()) {
@@ -296,8 +296,8 @@ final class StandbyJobs {
                 id, last.number(), last.capturedAfter(), last.pause(), "", standby.isEmpty());
     }
 
-    private VolumeReports.News pull(String id, Set<TaskImage> images) throws InterruptedException {
-        VolumeReports.News news = new VolumeReports.Released();
+    private VolumeReports.OrderStatus pull(String id, Set<TaskImage> images) throws InterruptedException {
+        VolumeReports.OrderStatus news = new VolumeReports.Released();
         for (TaskImage image : images) {
             try {
                 host.pull(image);

@@ -8,7 +8,7 @@ import io.panal.core.model.VolumeSettings;
 import io.panal.kernel.listener.Acceptor;
 import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.system.FileTrees;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
 import io.panal.volumes.backup.VolumeBackups;
@@ -48,16 +48,16 @@ final class StandbySources {
 
     private final VolumeCopies copies;
     private final VolumeBackups backups;
-    private final Map<String, Standby> standbys = new ConcurrentHashMap<>();
-    private volatile List<Served> served = List.of();
+    private final Map<String, ReplicationState> standbys = new ConcurrentHashMap<>();
+    private volatile List<ServedVolume> served = List.of();
 
-    private record Served(VolumeOrder order, VolumeOrder.ServeStandby serve) {}
+    private record ServedVolume(VolumeOrder order, VolumeOrder.ServeStandby serve) {}
 
     /// What lasts between rounds. A new connection ends the one before, whose other end has given up.
-    private static final class Standby {
+    private static final class ReplicationState {
         private final RoundMemory memory = new RoundMemory();
         private final ReentrantLock turn = new ReentrantLock();
-        private final AtomicReference<Optional<Sending>> latest = new AtomicReference<>(Optional.empty());
+        private final AtomicReference<Optional<OutgoingRound>> latest = new AtomicReference<>(Optional.empty());
         /// The epoch of the sums in each directory that this daemon has filled.
         private final Map<Path, Long> scratches = new HashMap<>();
 
@@ -93,11 +93,11 @@ final class StandbySources {
     void follow(List<VolumeOrder> kept) {
         served = kept.stream()
                 .flatMap(order -> order.role() instanceof VolumeOrder.Own ownership
-                        ? ownership.standby().map(serve -> new Served(order, serve)).stream()
-                        : Stream.<Served>empty())
+                        ? ownership.standby().map(serve -> new ServedVolume(order, serve)).stream()
+                        : Stream.<ServedVolume>empty())
                 .toList();
         standbys.forEach((id, standby) -> {
-            standby.latest.get().filter(sending -> !sending.isAllowed()).ifPresent(Sending::cancel);
+            standby.latest.get().filter(sending -> !sending.isAllowed()).ifPresent(OutgoingRound::cancel);
             if (!standby.turn.isLocked()
                     && served.stream()
                             .noneMatch(volume -> id.startsWith(volume.serve().standby()))) {
@@ -121,24 +121,24 @@ final class StandbySources {
         return served.stream().anyMatch(each -> scratch(each).equals(scratch));
     }
 
-    private Path scratch(Served volume) {
+    private Path scratch(ServedVolume volume) {
         return copies.outgoing(volume.order().volume(), volume.serve().standby());
     }
 
     /// @throws IOException if no order allows the request
-    VolumeKeeper.Response respond(Id<Node> target, Request request) throws IOException, InterruptedException {
-        Predicate<Served> isRequested = each -> each.serve().standby().equals(request.standby())
+    VolumeKeeper.VolumeStream respond(Id<Node> target, Request request) throws IOException, InterruptedException {
+        Predicate<ServedVolume> isRequested = each -> each.serve().standby().equals(request.standby())
                 && each.serve().to().equals(target)
                 && (!request.isLast() || (each.serve().isLast() && each.serve().round() == request.round()));
-        Served first = await(isRequested);
+        ServedVolume first = await(isRequested);
         boolean isRescue = isRescue(first, request);
-        VolumeKeeper.Response response = socket -> {
+        VolumeKeeper.VolumeStream response = socket -> {
             // A regular round may hang on the disk, with its lock.
-            Standby standby = standbys.computeIfAbsent(
-                    request.standby() + (isRescue ? RESCUE_KEY_SUFFIX : ""), _ -> new Standby());
-            var sending = new Sending(standby, isRequested, request, socket);
-            standby.latest.getAndSet(Optional.of(sending)).ifPresent(Sending::cancel);
-            try (var _ = Held.lockInterruptibly(standby.turn)) {
+            ReplicationState standby = standbys.computeIfAbsent(
+                    request.standby() + (isRescue ? RESCUE_KEY_SUFFIX : ""), _ -> new ReplicationState());
+            var sending = new OutgoingRound(standby, isRequested, request, socket);
+            standby.latest.getAndSet(Optional.of(sending)).ifPresent(OutgoingRound::cancel);
+            try (var _ = HeldLock.lockInterruptibly(standby.turn)) {
                 sending.run();
             } finally {
                 standby.latest.updateAndGet(latest -> latest.filter(other -> !other.equals(sending)));
@@ -147,13 +147,13 @@ final class StandbySources {
         return response.chargedTo(first.order().name());
     }
 
-    private static boolean isRescue(Served volume, Request request) {
+    private static boolean isRescue(ServedVolume volume, Request request) {
         return request.isLast() && volume.serve().handover().equals(Optional.of(VolumeOrder.HandoverRound.RESCUE));
     }
 
-    private Served await(Predicate<Served> test) throws IOException, InterruptedException {
+    private ServedVolume await(Predicate<ServedVolume> test) throws IOException, InterruptedException {
         for (Deadline end = Deadline.after(ORDER_TIMEOUT); !end.isOver(); Thread.sleep(POLL_INTERVAL)) {
-            Optional<Served> found = served.stream().filter(test).findFirst();
+            Optional<ServedVolume> found = served.stream().filter(test).findFirst();
             if (found.isPresent()) {
                 return found.get();
             }
@@ -162,17 +162,17 @@ final class StandbySources {
                 "the volume's node lacks the volume, or the order to send it: check its connection to the managers");
     }
 
-    private final class Sending implements RoundSender.Source {
+    private final class OutgoingRound implements RoundSender.Source {
         private final List<VolumeOrder> volumes = new CopyOnWriteArrayList<>();
-        private final Standby standby;
-        private final Predicate<Served> isRequested;
+        private final ReplicationState standby;
+        private final Predicate<ServedVolume> isRequested;
         private final long round;
         private final Request request;
         private final List<Path> offDisk = new CopyOnWriteArrayList<>();
         private final Socket socket;
         private final MemoryAccount.Claim memory = MemoryAccount.claim("a standby round");
 
-        Sending(Standby standby, Predicate<Served> isRequested, Request request, Socket socket) {
+        OutgoingRound(ReplicationState standby, Predicate<ServedVolume> isRequested, Request request, Socket socket) {
             this.standby = standby;
             this.isRequested = isRequested;
             this.request = request;
@@ -212,7 +212,7 @@ final class StandbySources {
             return served.stream().anyMatch(isRequested) && isEachServed(_ -> true);
         }
 
-        private boolean isEachServed(Predicate<Served> test) {
+        private boolean isEachServed(Predicate<ServedVolume> test) {
             return volumes.stream()
                     .allMatch(order -> served.stream()
                             .filter(isRequested.and(test))
@@ -226,8 +226,8 @@ final class StandbySources {
         }
 
         @Override
-        public RoundSender.Place find(String volume) throws IOException, InterruptedException {
-            Served found =
+        public RoundSender.VolumePaths find(String volume) throws IOException, InterruptedException {
+            ServedVolume found =
                     await(isRequested.and(each -> each.order().volume().value().equals(volume)));
             String name = found.order().name();
             boolean isRescue = isRescue(found, request);
@@ -247,7 +247,7 @@ final class StandbySources {
                 standby.scratches.put(scratch, found.order().epoch());
             }
             volumes.add(found.order());
-            return new RoundSender.Place(copies.data(found.order().name()), scratch);
+            return new RoundSender.VolumePaths(copies.data(found.order().name()), scratch);
         }
 
         @Override
@@ -258,7 +258,7 @@ final class StandbySources {
         }
 
         @Override
-        public Pause whileFrozen(List<Path> data, Pause.Work work) throws IOException, InterruptedException {
+        public Pause whileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
             standby.pauses = standby.pausedRound == round ? standby.pauses + 1 : 1;
             standby.pausedRound = round;
             if (standby.pauses > PAUSES_MAX) {

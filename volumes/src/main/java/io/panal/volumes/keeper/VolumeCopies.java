@@ -8,7 +8,7 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.specification.Subvolumes;
 import io.panal.containers.specification.Volumes;
-import io.panal.core.agent.Custody;
+import io.panal.core.agent.VolumeCustody;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
@@ -18,7 +18,7 @@ import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.system.WriteProbe;
-import io.panal.volumes.transfer.Space;
+import io.panal.volumes.transfer.DiskSpacePolicy;
 import io.panal.volumes.transfer.StandbyCopy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -114,7 +114,7 @@ public final class VolumeCopies {
         // On a frozen disk, even the attempt to create an existing directory waits.
         FileStore disk = Files.getFileStore(
                 Files.isDirectory(volumes.root()) ? volumes.root() : Files.createDirectories(volumes.root()));
-        return Math.max(0, disk.getUsableSpace() - Space.OF_STANDBY.reserve(disk));
+        return Math.max(0, disk.getUsableSpace() - DiskSpacePolicy.OF_STANDBY.reserve(disk));
     }
 
     /// For the files that sending a volume needs.
@@ -156,14 +156,14 @@ public final class VolumeCopies {
                         claim.node().equals(node) && claim.name().equals(name) && Files.isDirectory(data(name)));
     }
 
-    Custody.Held held(VolumeOrder order) throws IOException {
+    VolumeCustody.LocalState held(VolumeOrder order) throws IOException {
         String arrival = order.role() instanceof VolumeOrder.Own ownership ? ownership.arrival() : "";
         Volume.Content content = content(order.name());
         long epoch = claim(order.name())
                 .filter(claim -> claim.volume().equals(order.volume()))
                 .map(Claim::epoch)
                 .orElse(0L);
-        return new Custody.Held(
+        return new VolumeCustody.LocalState(
                 content,
                 epoch,
                 Files.exists(Volumes.frozenMark(data(order.name()))),

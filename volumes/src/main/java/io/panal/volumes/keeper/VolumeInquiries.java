@@ -11,7 +11,7 @@ import io.panal.volumes.backup.Repository;
 import io.panal.volumes.backup.RepositorySeries;
 import io.panal.volumes.backup.Restic;
 import io.panal.volumes.backup.VolumeBackups;
-import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.VolumeCarrier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -22,7 +22,7 @@ import java.util.regex.Matcher;
 
 /// Answers what only this node knows about a volume: its local copies, and its snapshots if the repository is a
 /// directory.
-public record VolumeInquiries(Volumes volumes, Restic.Setup setup, Carrier carrier) {
+public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier carrier) {
     public static final String KIND = "volumes";
 
     /// The newest backups that fit into one message.
@@ -43,8 +43,8 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, Carrier carri
 
     public record Copies(String volume) implements Question {}
 
-    /// See [Carrier#respond].
-    public record OfDocker(Optional<Carrier.Carry> carry) implements Question {}
+    /// See [VolumeCarrier#respond].
+    public record OfDocker(Optional<VolumeCarrier.Carry> carry) implements Question {}
 
     /// A local volume with files.
     ///
@@ -59,14 +59,14 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, Carrier carri
     }
 
     /// @param error empty if the node has answered
-    public record Response(List<Backup> backups, List<Copy> copies, String error, Optional<Carrier.Response> docker) {
+    public record Response(List<Backup> backups, List<Copy> copies, String error, Optional<VolumeCarrier.Response> docker) {
         public Response {
             backups = List.copyOf(backups);
             copies = List.copyOf(copies);
             error = Printable.line(error);
         }
 
-        public Carrier.Response requireDocker() throws IOException {
+        public VolumeCarrier.Response requireDocker() throws IOException {
             return docker.orElseThrow(() -> new IOException("it said nothing about Docker"));
         }
     }

@@ -3,7 +3,7 @@ package io.panal.volumes.keeper;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.agent.Assignment;
-import io.panal.core.agent.Custody;
+import io.panal.core.agent.VolumeCustody;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.ContainerSpec;
@@ -14,10 +14,10 @@ import io.panal.core.model.VolumeUse;
 import io.panal.kernel.memory.MemoryOwner;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
-import io.panal.volumes.backup.Trials;
+import io.panal.volumes.backup.BackupTrials;
 import io.panal.volumes.backup.VolumeBackups;
 import io.panal.volumes.backup.VolumeRestores;
-import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.VolumeCarrier;
 import io.panal.volumes.transfer.Pass;
 import java.io.IOException;
 import java.net.Socket;
@@ -70,30 +70,30 @@ public final class VolumeKeeper implements AutoCloseable {
     private static final long FREE_STEP_BYTES = 16 << 20;
 
     private final KeeperHost host;
-    private final Carrier carrier;
+    private final VolumeCarrier carrier;
     private final VolumeCopies copies;
-    private final Receptions receptions;
-    private final Senders senders;
+    private final IncomingTransfers receptions;
+    private final OutgoingTransfers senders;
     private final VolumeUpkeep upkeep;
     private final BackupJobs backups;
     private final StandbyJobs standbys;
     private final StandbySources sources;
     private final VolumeDisks disks = new VolumeDisks();
     private final Semaphore wakeUps = new Semaphore(0);
-    private final Map<Work, Job> jobs = new ConcurrentHashMap<>();
+    private final Map<JobKey, VolumeJob> jobs = new ConcurrentHashMap<>();
     private final AtomicLong begun = new AtomicLong();
     private final AtomicBoolean isUntold = new AtomicBoolean();
     private volatile Optional<List<VolumeOrder>> orders = Optional.empty();
     private volatile Optional<Thread> thread = Optional.empty();
     private Optional<Long> freeBytes = Optional.empty();
-    private Round latest = new Round(0, List.of(), Map.of());
+    private CycleResult latest = new CycleResult(0, List.of(), Map.of());
 
     /// Sends a volume to the target of its move.
-    public interface Response {
+    public interface VolumeStream {
         void send(Socket to) throws IOException, InterruptedException;
 
         /// Returns this response with its memory charged to the owner of a volume.
-        default Response chargedTo(String volume) {
+        default VolumeStream chargedTo(String volume) {
             return to -> MemoryOwner.ofVolume(volume).call(() -> {
                 send(to);
                 return true;
@@ -102,19 +102,19 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     /// @param id the id of a transfer
-    private record Work(Id<Volume> volume, String id, Volume.Phase phase) {}
+    private record JobKey(Id<Volume> volume, String id, Volume.Phase phase) {}
 
     /// @param owned what has become of the volumes that this node owns, by their names
-    private record Round(long number, List<VolumeOrder> orders, Map<String, VolumeReports.News> owned) {}
+    private record CycleResult(long number, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> owned) {}
 
     /// @param node this one
-    public VolumeKeeper(KeeperHost host, VolumeBackups saving, Id<Node> node, Trials trials, Carrier carrier) {
+    public VolumeKeeper(KeeperHost host, VolumeBackups saving, Id<Node> node, BackupTrials trials, VolumeCarrier carrier) {
         this.carrier = carrier;
         this.host = host;
         this.copies = new VolumeCopies(host, node);
         VolumeRestores restores = saving.restores(trials);
-        this.receptions = new Receptions(host, copies, restores);
-        this.senders = new Senders(copies, saving);
+        this.receptions = new IncomingTransfers(host, copies, restores);
+        this.senders = new OutgoingTransfers(copies, saving);
         this.backups = new BackupJobs(copies, saving, restores, this::changed);
         this.standbys = new StandbyJobs(host, copies, receptions, this::changed);
         this.sources = new StandbySources(copies, saving);
@@ -162,7 +162,7 @@ public final class VolumeKeeper implements AutoCloseable {
         if (claims.isEmpty()) {
             return;
         }
-        Round round = await(
+        CycleResult round = await(
                 latest -> claims.stream()
                         .noneMatch(claim -> latest.owned().get(claim.name()) instanceof VolumeReports.Waiting),
                 end);
@@ -192,12 +192,12 @@ public final class VolumeKeeper implements AutoCloseable {
     /// A round's report has left when the next round ends.
     void awaitReport() throws InterruptedException {
         Deadline end = Deadline.after(TARGET_TIMEOUT);
-        Round _ = await(_ -> true, end);
-        Round _ = await(_ -> true, end);
+        CycleResult _ = await(_ -> true, end);
+        CycleResult _ = await(_ -> true, end);
     }
 
     /// The first round that begins after this call and meets the condition; at the deadline, the last one.
-    private synchronized Round await(Predicate<Round> condition, Deadline end) throws InterruptedException {
+    private synchronized CycleResult await(Predicate<CycleResult> condition, Deadline end) throws InterruptedException {
         long seen = begun.get();
         changed();
         while ((latest.number() <= seen || !condition.test(latest)) && !end.isOver()) {
@@ -206,22 +206,22 @@ public final class VolumeKeeper implements AutoCloseable {
         return latest;
     }
 
-    private synchronized void finish(Round round) {
+    private synchronized void finish(CycleResult round) {
         latest = round;
         notifyAll();
     }
 
     /// @param text the target's request
     /// @throws IOException if no order allows it
-    public Response respond(Id<Node> target, String text) throws IOException, InterruptedException {
+    public VolumeStream respond(Id<Node> target, String text) throws IOException, InterruptedException {
         Optional<StandbySources.Request> renewal = StandbySources.Request.parse(text);
         if (renewal.isPresent()) {
             // A volume that has vanished since the last look must not empty its standby.
-            Round _ = await(_ -> true, Deadline.after(TARGET_TIMEOUT));
+            CycleResult _ = await(_ -> true, Deadline.after(TARGET_TIMEOUT));
             return sources.respond(target, renewal.get());
         }
-        Senders.Request request = Senders.Request.parse(text);
-        Function<Round, Optional<VolumeOrder>> allowed = round -> round.orders().stream()
+        OutgoingTransfers.Request request = OutgoingTransfers.Request.parse(text);
+        Function<CycleResult, Optional<VolumeOrder>> allowed = round -> round.orders().stream()
                 .filter(order -> order.volume().equals(request.volume())
                         && round.owned().get(order.name()) instanceof VolumeReports.Kept)
                 .filter(order -> send(order)
@@ -274,7 +274,7 @@ public final class VolumeKeeper implements AutoCloseable {
                             .map(VolumeOrder::name)
                             .toList());
                 }
-                boolean isBusy = jobs.values().stream().anyMatch(Job::isRunning)
+                boolean isBusy = jobs.values().stream().anyMatch(VolumeJob::isRunning)
                         || backups.isBusy()
                         || standbys.isBusy()
                         || disks.isBusy()
@@ -325,24 +325,24 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     private VolumeReports round(long number, List<VolumeOrder> present) {
-        Map<Work, Job.Work> works = new LinkedHashMap<>();
-        Map<String, VolumeReports.News> owned = new TreeMap<>();
+        Map<JobKey, VolumeJob.Operation> works = new LinkedHashMap<>();
+        Map<String, VolumeReports.OrderStatus> owned = new TreeMap<>();
         List<VolumeReports.Report> reports = new ArrayList<>();
         for (VolumeOrder order : present) {
             Optional<Volume.DiskFault> diskFault = findDiskFault(order);
-            Optional<VolumeReports.News> news = follow(order, diskFault);
+            Optional<VolumeReports.OrderStatus> news = follow(order, diskFault);
             if (order.role() instanceof VolumeOrder.Own) {
                 news.ifPresent(latest -> owned.put(order.name(), latest));
             }
-            Optional<Work> work = work(order, works);
-            Stream.concat(work.map(jobs::get).flatMap(Job::news).stream(), news.stream())
+            Optional<JobKey> work = work(order, works);
+            Stream.concat(work.map(jobs::get).flatMap(VolumeJob::news).stream(), news.stream())
                     .forEach(each ->
                             reports.add(new VolumeReports.Report(order.volume(), order.epoch(), each, diskFault)));
         }
         sources.follow(present.stream()
                 .filter(order -> owned.get(order.name()) instanceof VolumeReports.Kept)
                 .toList());
-        finish(new Round(number, present, owned));
+        finish(new CycleResult(number, present, owned));
         runOnly(works);
         reports.addAll(standbys.follow(present));
         reports.addAll(backups.follow(present, order -> owned.get(order.name()) instanceof VolumeReports.Kept));
@@ -376,16 +376,16 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     /// @return empty if there is nothing to report
-    private Optional<VolumeReports.News> follow(VolumeOrder order, Optional<Volume.DiskFault> diskFault) {
+    private Optional<VolumeReports.OrderStatus> follow(VolumeOrder order, Optional<Volume.DiskFault> diskFault) {
         Optional<String> delay = standbys.delay(order);
         if (delay.isPresent()) {
             return delay.map(VolumeReports.Waiting::new);
         }
         try {
             for (int steps = 0; steps < STEPS_MAX; steps++) {
-                Custody.Held held = copies.held(order);
-                Custody.Step step = Custody.next(order, held);
-                switch (skipsMark(step, diskFault) ? Custody.Step.KEPT : step) {
+                VolumeCustody.LocalState held = copies.held(order);
+                VolumeCustody.Step step = VolumeCustody.next(order, held);
+                switch (skipsMark(step, diskFault) ? VolumeCustody.Step.KEPT : step) {
                     case CLAIM -> {
                         carrier.refuseUncarried(order.name(), order.labels());
                         copies.claim(order);
@@ -420,22 +420,22 @@ public final class VolumeKeeper implements AutoCloseable {
 
     /// Returns whether to do without the mark that freezes a volume: a failed disk takes neither the mark nor a
     /// container's writes.
-    private static boolean skipsMark(Custody.Step step, Optional<Volume.DiskFault> diskFault) {
+    private static boolean skipsMark(VolumeCustody.Step step, Optional<Volume.DiskFault> diskFault) {
         return diskFault.equals(Optional.of(Volume.DiskFault.FAILED))
-                && (step == Custody.Step.FREEZE || step == Custody.Step.THAW);
+                && (step == VolumeCustody.Step.FREEZE || step == VolumeCustody.Step.THAW);
     }
 
     /// Adds the long work that an order asks for to `works`.
-    private Optional<Work> work(VolumeOrder order, Map<Work, Job.Work> works) {
+    private Optional<JobKey> work(VolumeOrder order, Map<JobKey, VolumeJob.Operation> works) {
         if (order.role() instanceof VolumeOrder.Receive receive && receive.phase() != Volume.Phase.STOPPING) {
-            var work = new Work(order.volume(), receive.transfer(), receive.phase());
+            var work = new JobKey(order.volume(), receive.transfer(), receive.phase());
             works.put(
                     work,
                     news -> MemoryOwner.ofVolume(order.name()).call(() -> receptions.receive(order, receive, news)));
             return Optional.of(work);
         }
         return send(order).filter(VolumeOrder.Send::isFailback).map(send -> {
-            var work = new Work(
+            var work = new JobKey(
                     order.volume(), send.transfer(), send.isLast() ? Volume.Phase.FINISHING : Volume.Phase.COPYING);
             works.put(
                     work,
@@ -447,7 +447,7 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     /// Work on a volume begins only after the work before it has ended.
-    private void runOnly(Map<Work, Job.Work> works) {
+    private void runOnly(Map<JobKey, VolumeJob.Operation> works) {
         jobs.forEach((work, job) -> {
             if (!works.containsKey(work)) {
                 job.cancel();
@@ -462,7 +462,7 @@ public final class VolumeKeeper implements AutoCloseable {
             if (!jobs.containsKey(work)
                     && running.getOrDefault(work.id(), 0) < JOBS_OF_TRANSFER_MAX
                     && jobs.keySet().stream().noneMatch(other -> other.volume().equals(work.volume()))) {
-                jobs.put(work, new Job(work.id(), body, this::changed));
+                jobs.put(work, new VolumeJob(work.id(), body, this::changed));
                 running.merge(work.id(), 1, Integer::sum);
             }
         });
@@ -564,7 +564,7 @@ return isUsedByTransfer || isUsedByJob || orders.get().stream().anyMatch(order -
         carrier.pinnedBy(Optional.empty());
         thread.ifPresent(Thread::interrupt);
         upkeep.close();
-        jobs.values().forEach(Job::cancel);
+        jobs.values().forEach(VolumeJob::cancel);
         backups.cancel();
         standbys.cancel();
         sources.close();

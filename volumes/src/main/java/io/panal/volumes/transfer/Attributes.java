@@ -37,35 +37,35 @@ record Attributes(
                 facts.isRegular() ? facts.sizeBytes() : 0,
                 file.inode().modifiedNanos(),
                 new Device(facts.major(), facts.minor()),
-                Entry.kindOf(file) == Entry.LINK ? new String(file.link(), ISO_8859_1) : "",
+                FileEntry.kindOf(file) == FileEntry.LINK ? new String(file.link(), ISO_8859_1) : "",
                 copied(ExtendedAttributes.of(file)));
     }
 
     private static Map<String, byte[]> copied(Map<String, byte[]> all) {
-        all.keySet().removeIf(name -> !Entry.Metadata.isPrivileged(name) && !Entry.Metadata.isCopiedByRsync(name));
+        all.keySet().removeIf(name -> !FileEntry.Metadata.isPrivileged(name) && !FileEntry.Metadata.isCopiedByRsync(name));
         return all;
     }
 
     int kind() {
-        return mode & Entry.KIND;
+        return mode & FileEntry.KIND;
     }
 
     long extendedBytes() {
         return extended.entrySet().stream()
-                .mapToLong(each -> Tree.LINKED_BYTES + (long) each.getKey().length() + each.getValue().length)
+                .mapToLong(each -> VolumeTree.LINKED_BYTES + (long) each.getKey().length() + each.getValue().length)
                 .sum();
     }
 
-    Sum sum() throws IOException {
+    Checksum sum() throws IOException {
         return sum(new byte[0]);
     }
 
-    Sum sum(byte[] path) throws IOException {
+    Checksum sum(byte[] path) throws IOException {
         var bytes = new ByteArrayOutputStream(128);
         var out = new DataOutputStream(bytes);
-        Wire.write(out, path);
+        TransferConnection.write(out, path);
         write(out);
-        return Sum.of(bytes.toByteArray());
+        return Checksum.of(bytes.toByteArray());
     }
 
     /// The owner comes first, because a new one clears capabilities and the setuid bit.
@@ -77,7 +77,7 @@ record Attributes(
         for (var each : extended.entrySet()) {
             ExtendedAttributes.set(file, each.getKey(), each.getValue());
         }
-        if (Entry.kindOf(file) != Entry.LINK) {
+        if (FileEntry.kindOf(file) != FileEntry.LINK) {
             file.setPermissions(mode);
         }
         file.setModified(modifiedNanos);
@@ -91,7 +91,7 @@ record Attributes(
         out.writeLong(modifiedNanos);
         out.writeInt(device.major());
         out.writeInt(device.minor());
-        Wire.write(out, link.getBytes(ISO_8859_1));
+        TransferConnection.write(out, link.getBytes(ISO_8859_1));
         writeExtended(out, extended);
     }
 
@@ -103,23 +103,23 @@ record Attributes(
                 in.readLong(),
                 in.readLong(),
                 new Device(in.readInt(), in.readInt()),
-                new String(Wire.bytes(in, LONGEST_LINK), ISO_8859_1),
+                new String(TransferConnection.bytes(in, LONGEST_LINK), ISO_8859_1),
                 readExtended(in));
     }
 
     static void writeExtended(DataOutputStream out, Map<String, byte[]> extended) throws IOException {
         out.writeInt(extended.size());
         for (var each : extended.entrySet()) {
-            Wire.write(out, each.getKey().getBytes(ISO_8859_1));
-            Wire.write(out, each.getValue());
+            TransferConnection.write(out, each.getKey().getBytes(ISO_8859_1));
+            TransferConnection.write(out, each.getValue());
         }
     }
 
     static Map<String, byte[]> readExtended(DataInputStream in) throws IOException {
         Map<String, byte[]> extended = new TreeMap<>();
-        for (int left = Wire.length(in, 256); left > 0; left--) {
-            String name = new String(Wire.bytes(in, 255), ISO_8859_1);
-            extended.put(name, Wire.bytes(in, ExtendedAttributes.LONGEST_BYTES));
+        for (int left = TransferConnection.length(in, 256); left > 0; left--) {
+            String name = new String(TransferConnection.bytes(in, 255), ISO_8859_1);
+            extended.put(name, TransferConnection.bytes(in, ExtendedAttributes.LONGEST_BYTES));
         }
         // The kernel would read only the beginning of such a name.
         extended.keySet().removeIf(name -> name.contains("\0"));

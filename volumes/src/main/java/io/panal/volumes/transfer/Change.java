@@ -28,7 +28,7 @@ enum Change {
 
     void write(DataOutputStream out, String path) throws IOException {
         out.writeByte(code);
-        Entry.writePath(out, path);
+        FileEntry.writePath(out, path);
     }
 
     /// The path comes next.

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// One round of one volume on the standby's node; [Capture] is the other side.
+/// One round of one volume on the standby's node; [StandbyRoundScanner] is the other side.
 ///
 /// New files are made in [#STAGE], where old ones that change or move get a second name. Each change that would
 /// touch the copy waits in a file. It names its files by the stage, so it can be applied again after a crash.
@@ -36,24 +36,24 @@ final class Journal {
     private static final int NAME_BYTES = 512;
     private static final int FILE_BYTES = 4096;
 
-    private final Tree tree;
+    private final VolumeTree tree;
     private final Path file;
-    private final StoredSums sums;
+    private final ChecksumStore sums;
     private final SpaceMeter meter;
-    private final PatchReceiving patches;
+    private final PatchReceiver patches;
     private final boolean isBtrfs;
     private Optional<DataOutputStream> waiting = Optional.empty();
     private long growthBytes;
 
     /// @param place has the copy as `_data`
-    Journal(Path place, Blocks blocks) throws IOException {
-        tree = new Tree(place.resolve("_data"));
+    Journal(Path place, BlockReader blocks) throws IOException {
+        tree = new VolumeTree(place.resolve("_data"));
         file = place.resolve("journal");
-        meter = new SpaceMeter(Space.OF_STANDBY, place);
+        meter = new SpaceMeter(DiskSpacePolicy.OF_STANDBY, place);
         isBtrfs = tree.fileSystem() == OpenFile.FileSystem.BTRFS;
-        sums = StoredSums.take(place.resolve("incoming/sums"), blocks);
+        sums = ChecksumStore.take(place.resolve("incoming/sums"), blocks);
         // A committed round may use the reserve.
-        patches = new PatchReceiving(blocks, sums, bytes -> meter.add(waiting.isPresent() ? bytes : 0));
+        patches = new PatchReceiver(blocks, sums, bytes -> meter.add(waiting.isPresent() ? bytes : 0));
     }
 
     /// Tells the source what is really here, so that a round also repairs what somebody has changed.
@@ -68,15 +68,15 @@ final class Journal {
     private void sendEntries(DataOutputStream source, ListBudget budget) throws IOException {
         Set<Long> inodes = new HashSet<>();
         tree.walk((path, found) -> {
-            budget.spendBytes(Tree.LINKED_BYTES);
+            budget.spendBytes(VolumeTree.LINKED_BYTES);
             inodes.add(found.inode().number());
             source.writeBoolean(true);
-            new Entry(
+            new FileEntry(
                             new String(path, ISO_8859_1),
-                            Entry.kindOf(found),
+                            FileEntry.kindOf(found),
                             found.inode().number(),
                             found.facts().sizeBytes(),
-                            new Entry.Metadata(Attributes.of(found).sum(), Map.of()),
+                            new FileEntry.Metadata(Attributes.of(found).sum(), Map.of()),
                             found.facts().isRegular() ? Optional.of(sums.of(found)) : Optional.empty(),
                             false)
                     .write(source);
@@ -87,9 +87,9 @@ final class Journal {
     }
 
     /// Takes changes up to the next end. The copy stays as it is.
-    void receive(Wire wire, Runnable stepped) throws IOException {
+    void receive(TransferConnection wire, Runnable stepped) throws IOException {
         for (Change change = Change.read(wire.in); ; change = Change.read(wire.in)) {
-            String path = Entry.readPath(wire.in);
+            String path = FileEntry.readPath(wire.in);
             if (change == Change.END) {
                 return;
             }
@@ -106,7 +106,7 @@ final class Journal {
     }
 
     private boolean touchesCopy(String path) throws IOException {
-        if (!Tree.parent(path).equals(STAGE)) {
+        if (!VolumeTree.parent(path).equals(STAGE)) {
             return true;
         }
         Optional<FileHandle> found = tree.find(path);
@@ -118,12 +118,12 @@ final class Journal {
         }
     }
 
-    private void sendSums(String path, Wire wire) throws IOException {
+    private void sendSums(String path, TransferConnection wire) throws IOException {
         long size = wire.in.readLong();
         try (FileHandle found = tree.take(path);
                 OpenFile row = sums.row(found)) {
             sums.of(found);
-            for (long position = 0; position < size; position += Blocks.WINDOW_BYTES) {
+            for (long position = 0; position < size; position += BlockReader.WINDOW_BYTES) {
                 sums.send(row, position, size, wire.out);
             }
         }
@@ -141,7 +141,7 @@ final class Journal {
                 growthBytes += FILE_BYTES;
             }
             case LINK -> {
-                Entry.writePath(out, Entry.readPath(in));
+                FileEntry.writePath(out, FileEntry.readPath(in));
                 growthBytes += NAME_BYTES;
             }
             case PATCH -> {
@@ -153,7 +153,7 @@ final class Journal {
                 Attributes attributes = Attributes.read(in);
                 rehearse(attributes);
                 attributes.write(out);
-                Sum.read(in).write(out);
+                Checksum.read(in).write(out);
             }
             case DELETE, SUMS, END -> {}
         }
@@ -185,9 +185,9 @@ final class Journal {
 
     /// Changes the copy, from the journal's beginning.
     void replay(Runnable stepped) throws IOException {
-        try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), Blocks.CHUNK_BYTES))) {
+        try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BlockReader.CHUNK_BYTES))) {
             for (Change change = Change.read(in); change != Change.END; change = Change.read(in)) {
-                apply(change, Entry.readPath(in), in);
+                apply(change, FileEntry.readPath(in), in);
                 stepped.run();
             }
         }
@@ -198,7 +198,7 @@ final class Journal {
             case CREATE -> create(path, Attributes.read(in), in.readBoolean());
             case LINK -> {
                 delete(path);
-                try (FileHandle linked = tree.take(Entry.readPath(in))) {
+                try (FileHandle linked = tree.take(FileEntry.readPath(in))) {
                     tree.link(path, linked);
                     sums.renew(linked);
                 }
@@ -208,7 +208,7 @@ final class Journal {
                     patches.patch(found, in, Optional.empty());
                 }
             }
-            case FINISH -> finish(path, Attributes.read(in), Sum.read(in));
+            case FINISH -> finish(path, Attributes.read(in), Checksum.read(in));
             case DELETE -> delete(path);
             case SUMS, END -> throw new IOException("the standby's journal is damaged");
         }
@@ -219,7 +219,7 @@ final class Journal {
         tree.create(path, like);
         try (FileHandle made = tree.take(path)) {
             sums.forget(made);
-            if (isBtrfs && Tree.isInPlace(made) != isInPlace) {
+            if (isBtrfs && VolumeTree.isInPlace(made) != isInPlace) {
                 try (OpenFile open = OpenFile.reading(made)) {
                     Btrfs.setInPlace(open, isInPlace);
                 }
@@ -227,7 +227,7 @@ final class Journal {
         }
     }
 
-    private void finish(String path, Attributes attributes, Sum content) throws IOException {
+    private void finish(String path, Attributes attributes, Checksum content) throws IOException {
         try (FileHandle found = tree.take(path)) {
             if (found.facts().isRegular() && !sums.of(found).equals(content)) {
                 throw new IOException("a file of the standby differs from what the source has sent: check its disk");
@@ -269,7 +269,7 @@ final class Journal {
         }
     }
 
-    StoredSums sums() {
+    ChecksumStore sums() {
         return sums;
     }
 

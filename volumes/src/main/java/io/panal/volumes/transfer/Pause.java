@@ -9,7 +9,7 @@ import java.time.Duration;
 /// @param isDisturbed whether one started, stopped or was thawed, so that the work does not show one moment
 public record Pause(Duration length, boolean isDisturbed) {
     /// What is done meanwhile.
-    public interface Work {
+    public interface Action {
         void run() throws IOException, InterruptedException;
     }
 }

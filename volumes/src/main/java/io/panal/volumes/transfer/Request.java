@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /// What the source asks of the target, after both have said what they can do.
 enum Request {
-    /// Compare each [Entry] that follows with yours, and name the files whose blocks you want.
+    /// Compare each [FileEntry] that follows with yours, and name the files whose blocks you want.
     OFFER(1),
     /// Make this file equal to mine, block by block.
     PATCH(2),
@@ -31,11 +31,11 @@ enum Request {
         this.code = code;
     }
 
-    void write(Wire wire) throws IOException {
+    void write(TransferConnection wire) throws IOException {
         wire.out.writeByte(code);
     }
 
-    static Request read(Wire wire) throws IOException {
+    static Request read(TransferConnection wire) throws IOException {
         int code = wire.in.readUnsignedByte();
         return Stream.of(values())
                 .filter(each -> each.code == code)

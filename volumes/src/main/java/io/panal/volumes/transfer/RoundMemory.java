@@ -40,13 +40,13 @@ public final class RoundMemory {
     private static long measure(MemoryAccount.Claim claim, List<Path> volumes) throws IOException {
         long[] bytes = {0};
         for (Path volume : volumes) {
-            new Tree(volume)
+            new VolumeTree(volume)
                     .walk(
                             (path, _) -> {
-                                bytes[0] += Capture.NAME_BYTES + Capture.DIRECTORY_BYTES + path.length;
+                                bytes[0] += StandbyRoundScanner.NAME_BYTES + StandbyRoundScanner.DIRECTORY_BYTES + path.length;
                                 claim.requirePossible(bytes[0]);
                             },
-                            Optional.of((path, _) -> bytes[0] += Capture.NAME_BYTES + path.length));
+                            Optional.of((path, _) -> bytes[0] += StandbyRoundScanner.NAME_BYTES + path.length));
         }
         claim.requirePossible(bytes[0]);
         return bytes[0];

@@ -30,9 +30,9 @@ public final class RoundSender {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final Stopwatch age = Stopwatch.started();
-    private final List<Part> parts = new ArrayList<>();
-    private final List<Capture.Scan> scans = new ArrayList<>();
-    private final Wire wire;
+    private final List<RoundVolume> parts = new ArrayList<>();
+    private final List<StandbyRoundScanner.Scan> scans = new ArrayList<>();
+    private final TransferConnection wire;
     private final Source source;
     private Duration capturedAfter = Duration.ZERO;
     private Duration paused = Duration.ZERO;
@@ -43,7 +43,7 @@ public final class RoundSender {
         MemoryAccount.Claim reserveMemory() throws IOException, InterruptedException;
 
         /// @throws IOException if the other node may not have this volume
-        Place find(String volume) throws IOException, InterruptedException;
+        VolumePaths find(String volume) throws IOException, InterruptedException;
 
         /// Returns whether all tasks of the volumes have ended, so that one scan without a pause is enough.
         boolean isStopped();
@@ -52,31 +52,31 @@ public final class RoundSender {
         void awaitPermission() throws IOException, InterruptedException;
 
         /// Runs work while nothing writes to the volumes.
-        Pause whileFrozen(List<Path> data, Pause.Work work) throws IOException, InterruptedException;
+        Pause whileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException;
     }
 
     /// @param scratch a directory on the volume's file system that keeps sums between rounds; they do not
     ///     survive a power failure, so a new daemon deletes it
-    public record Place(Path data, Path scratch) {
+    public record VolumePaths(Path data, Path scratch) {
         private Path snapshot() {
             return scratch.resolve("snapshot");
         }
     }
 
-    private record Part(Place place, StoredSums sums, Capture capture) {}
+    private record RoundVolume(VolumePaths place, ChecksumStore sums, StandbyRoundScanner capture) {}
 
-    private RoundSender(Wire wire, Source source) {
+    private RoundSender(TransferConnection wire, Source source) {
         this.wire = wire;
         this.source = source;
     }
 
     public static void send(Socket to, Source source) throws IOException, InterruptedException {
-        var sender = new RoundSender(Wire.over(to, Wire.TIMEOUT), source);
+        var sender = new RoundSender(TransferConnection.over(to, TransferConnection.TIMEOUT), source);
         sender.wire.run(() -> {
-            try (var blocks = new Blocks()) {
+            try (var blocks = new BlockReader()) {
                 sender.run(blocks);
             } catch (IOException failure) {
-                throw Space.OF_PAUSE.explained(failure);
+                throw DiskSpacePolicy.OF_PAUSE.explained(failure);
             } finally {
                 sender.parts.forEach(part -> part.sums().saveIfPossible());
                 sender.parts.forEach(part -> part.sums().close());
@@ -88,16 +88,16 @@ public final class RoundSender {
                         .formatted(sender.wire.sentBytes(), sender.paused, sender.age.elapsed()));
     }
 
-    private void run(Blocks blocks) throws IOException, InterruptedException {
+    private void run(BlockReader blocks) throws IOException, InterruptedException {
         boolean isWhole = begin(blocks);
         scanRunning();
         if (source.isStopped()) {
-            for (Capture.Scan scan : scans) {
+            for (StandbyRoundScanner.Scan scan : scans) {
                 scan.requireUnchanged();
             }
-        } else if (!(isWhole && scans.stream().allMatch(Capture.Scan::isUnchanged)) && !holdsStill()) {
+        } else if (!(isWhole && scans.stream().allMatch(StandbyRoundScanner.Scan::isUnchanged)) && !holdsStill()) {
             boolean hasSnapshots = true;
-            for (Part part : parts) {
+            for (RoundVolume part : parts) {
                 hasSnapshots &= Subvolumes.isSubvolume(part.place().data());
             }
             if (hasSnapshots) {
@@ -107,8 +107,8 @@ public final class RoundSender {
             }
         }
         wire.out.writeBoolean(false);
-        for (Capture.Scan scan : scans) {
-            StandbyCopy.Top top = scan.conclude(wire.out);
+        for (StandbyRoundScanner.Scan scan : scans) {
+            StandbyCopy.RootDirectory top = scan.conclude(wire.out);
             wire.out.writeLong(top.modifiedNanos());
             wire.out.writeBoolean(top.isFilled());
         }
@@ -119,15 +119,15 @@ public final class RoundSender {
     }
 
     /// @return whether the standby has a whole copy of each volume
-    private boolean begin(Blocks blocks) throws IOException, InterruptedException {
+    private boolean begin(BlockReader blocks) throws IOException, InterruptedException {
         if (wire.in.readInt() != VERSION) {
             throw new CopyRefusedException("the two nodes keep standbys in different ways: upgrade Panal on the older");
         }
         Rsync.require("source");
         MemoryAccount.Claim memory = source.reserveMemory();
         boolean isWhole = true;
-        for (int left = Wire.length(wire.in, VOLUMES_MAX); left > 0; left--) {
-            Place place = source.find(wire.in.readUTF());
+        for (int left = TransferConnection.length(wire.in, VOLUMES_MAX); left > 0; left--) {
+            VolumePaths place = source.find(wire.in.readUTF());
             if (parts.stream().anyMatch(part -> part.place().equals(place))) {
                 throw new IOException("the standby's node asked for a volume twice");
             }
@@ -136,43 +136,43 @@ public final class RoundSender {
                 VolumeSender.seed(wire, place.data(), place.scratch());
             }
             Path stored = place.scratch().resolve("sums");
-            OpenFile.FileSystem fileSystem = new Tree(place.data()).fileSystem();
-            StoredSums sums = StoredSums.take(stored, blocks);
-            parts.add(new Part(place, sums, new Capture(fileSystem, sums, blocks, memory)));
+            OpenFile.FileSystem fileSystem = new VolumeTree(place.data()).fileSystem();
+            ChecksumStore sums = ChecksumStore.take(stored, blocks);
+            parts.add(new RoundVolume(place, sums, new StandbyRoundScanner(fileSystem, sums, blocks, memory)));
             parts.getLast().capture().begin(wire.in);
         }
         return isWhole;
     }
 
-    private void scan(Function<Place, Path> top, DataOutputStream out, Optional<DataInputStream> responses)
+    private void scan(Function<VolumePaths, Path> top, DataOutputStream out, Optional<DataInputStream> responses)
             throws IOException {
         scans.clear();
         out.writeBoolean(true);
-        for (Part part : parts) {
-            scans.add(part.capture().scan(new Tree(top.apply(part.place())), out, responses));
+        for (RoundVolume part : parts) {
+            scans.add(part.capture().scan(new VolumeTree(top.apply(part.place())), out, responses));
         }
     }
 
     private void scanRunning() throws IOException {
         capturedAfter = age.elapsed();
-        scan(Place::data, wire.out, Optional.of(wire.in));
+        scan(VolumePaths::data, wire.out, Optional.of(wire.in));
     }
 
     /// Whether a second scan finds that nothing has changed since the first, which then needs no pause.
     private boolean holdsStill() throws IOException {
-        List<Optional<Sum>> before = scans.stream().map(Capture.Scan::version).toList();
-        if (before.contains(Optional.<Sum>empty())) {
+        List<Optional<Checksum>> before = scans.stream().map(StandbyRoundScanner.Scan::version).toList();
+        if (before.contains(Optional.<Checksum>empty())) {
             return false;
         }
         scanRunning();
-        return before.equals(scans.stream().map(Capture.Scan::version).toList());
+        return before.equals(scans.stream().map(StandbyRoundScanner.Scan::version).toList());
     }
 
     private void scanSnapshots() throws IOException, InterruptedException {
-        Pause.Work snapshots = () -> {
+        Pause.Action snapshots = () -> {
             deleteSnapshots();
             capturedAfter = age.elapsed();
-            for (Part part : parts) {
+            for (RoundVolume part : parts) {
                 Subvolumes.snapshot(part.place().data(), part.place().snapshot());
             }
         };
@@ -182,14 +182,14 @@ public final class RoundSender {
             } else {
                 pause(snapshots);
             }
-            scan(Place::snapshot, wire.out, Optional.empty());
+            scan(VolumePaths::snapshot, wire.out, Optional.empty());
         } finally {
             deleteSnapshots();
         }
     }
 
     private void deleteSnapshots() throws IOException {
-        for (Part part : parts) {
+        for (RoundVolume part : parts) {
             Subvolumes.delete(part.place().snapshot());
         }
     }
@@ -203,10 +203,10 @@ public final class RoundSender {
         Path changes = scratch.resolve("changes");
         try {
             try (DataOutputStream out =
-                    new SpaceMeter(Space.OF_PAUSE, scratch).create(changes, SpaceMeter.BUFFER_BYTES)) {
+                    new SpaceMeter(DiskSpacePolicy.OF_PAUSE, scratch).create(changes, SpaceMeter.BUFFER_BYTES)) {
                 pause(() -> {
                     capturedAfter = age.elapsed();
-                    scan(Place::data, out, Optional.empty());
+                    scan(VolumePaths::data, out, Optional.empty());
                 });
             }
             Files.copy(changes, wire.out);
@@ -216,7 +216,7 @@ public final class RoundSender {
     }
 
     /// Tries again if an update or a restart comes between.
-    private void pause(Pause.Work work) throws IOException, InterruptedException {
+    private void pause(Pause.Action work) throws IOException, InterruptedException {
         for (int left = ATTEMPTS; left > 0; left--) {
             source.awaitPermission();
             Pause pause = source.whileFrozen(

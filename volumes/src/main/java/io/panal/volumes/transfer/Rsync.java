@@ -23,31 +23,31 @@ final class Rsync {
 
     /// @param side `source` or `target`
     static void require(String side) throws CopyRefusedException {
-        if (!Program.isInstalled("rsync") || !XxHash.isInstalled()) {
+        if (!PipedProgram.isInstalled("rsync") || !XxHash.isInstalled()) {
             throw new CopyRefusedException(
                     "the %s node lacks rsync or libxxhash: install them there (Debian: apt-get install rsync) and restart its daemon if libxxhash was missing"
                             .formatted(side));
         }
     }
 
-    static Program sending(Pass pass, Path root, Tree tree) throws IOException {
+    static PipedProgram sending(Pass pass, Path root, VolumeTree tree) throws IOException {
         List<String> command = new ArrayList<>(List.of("sh", "-c", CLIENT, "sh", "-aHAXXSW"));
         command.addAll(List.of("--filter=+x user.*", "--filter=+x security.capability", "--filter=-x *"));
         // The target deletes nothing that is excluded.
         tree.skipped().forEach(path -> command.add("--filter=- %s/*".formatted(path.isEmpty() ? "" : "/" + path)));
         command.addAll(options(pass));
         command.addAll(List.of("/data/", "target:/data/"));
-        return new Program(
+        return new PipedProgram(
                 "rsync on the source", Sandbox.reading(root, tree.top()).around(command), harmless(pass));
     }
 
     /// The target takes no options from the source. These are what the client of rsync 3.2 would pass through ssh.
-    static Program receiving(Pass pass, Path root, Path data) throws IOException {
+    static PipedProgram receiving(Pass pass, Path root, Path data) throws IOException {
         String letters = "-lWHogDtpAXXrSe.%sLsfxCIvu".formatted(pass == Pass.FIRST ? "i" : "");
         List<String> command = new ArrayList<>(List.of("rsync", "--server", letters));
         command.addAll(options(pass));
         command.addAll(List.of(".", "/data/"));
-        return new Program("rsync on the target", Sandbox.writing(root, data).around(command), harmless(pass));
+        return new PipedProgram("rsync on the target", Sandbox.writing(root, data).around(command), harmless(pass));
     }
 
     /// With the whole list ahead, rsync finds the file that a new name links to. But 3.2.7 then ends with a

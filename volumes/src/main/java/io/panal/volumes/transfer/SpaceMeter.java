@@ -15,12 +15,12 @@ final class SpaceMeter {
 
     private static final int STEP_BYTES = 1 << 20;
 
-    private final Space space;
+    private final DiskSpacePolicy space;
     private final Path directory;
     private final FileStore disk;
     private long uncheckedBytes;
 
-    SpaceMeter(Space space, Path directory) throws IOException {
+    SpaceMeter(DiskSpacePolicy space, Path directory) throws IOException {
         this.space = space;
         this.directory = directory;
         this.disk = Files.getFileStore(directory);

@@ -44,13 +44,13 @@ public final class StandbyCopy {
     public record Round(long number, List<String> volumes, Duration capturedAfter, Duration pause) {}
 
     /// The directory of a volume.
-    record Top(long modifiedNanos, boolean isFilled) {}
+    record RootDirectory(long modifiedNanos, boolean isFilled) {}
 
     /// @param volumes also those that have left the group, whose copies stay as they are
     /// @param isApplied false while the journals of the round's volumes count
-    record State(Round round, Map<String, Top> volumes, boolean isApplied) {
+    record State(Round round, Map<String, RootDirectory> volumes, boolean isApplied) {
         State applied(Collection<String> whole) {
-            Map<String, Top> kept = new TreeMap<>(volumes);
+            Map<String, RootDirectory> kept = new TreeMap<>(volumes);
             kept.keySet().retainAll(whole);
             return new State(round, kept, true);
         }
@@ -75,7 +75,7 @@ public final class StandbyCopy {
 
     /// Returns whether the files are still those of the last round, also after the directory has become a volume.
     public static boolean isUnchanged(Path place) throws IOException {
-        return new Inventory(place).isUnchanged();
+        return new StandbyFingerprint(place).isUnchanged();
     }
 
     /// Makes a directory no standby any more, as before it is deleted.
@@ -127,10 +127,10 @@ public final class StandbyCopy {
     /// @param from connected to a [RoundSender]
     /// @throws CopyRefusedException also if the disk lacks room
     public void receive(long round, List<String> volumes, Socket from) throws IOException, InterruptedException {
-        Wire wire = Wire.over(from, Wire.TIMEOUT);
+        TransferConnection wire = TransferConnection.over(from, TransferConnection.TIMEOUT);
         var received = new AtomicReference<Optional<State>>(Optional.empty());
         Map<String, Journal> journals = new LinkedHashMap<>();
-        try (var blocks = new Blocks();
+        try (var blocks = new BlockReader();
                 var buffers = MemoryAccount.claim("the journals")) {
             try {
                 wire.run(() -> {
@@ -147,13 +147,13 @@ public final class StandbyCopy {
                 uninterrupted(() -> end(journals));
             }
         } catch (IOException failure) {
-            throw Space.OF_STANDBY.explained(failure);
+            throw DiskSpacePolicy.OF_STANDBY.explained(failure);
         } finally {
             journals.values().forEach(journal -> journal.sums().close());
         }
     }
 
-    private void begin(List<String> volumes, Wire wire, Blocks blocks, Map<String, Journal> journals)
+    private void begin(List<String> volumes, TransferConnection wire, BlockReader blocks, Map<String, Journal> journals)
             throws IOException, InterruptedException {
         Rsync.require("standby's");
         recoverOrGiveUp();
@@ -181,20 +181,20 @@ public final class StandbyCopy {
         }
     }
 
-    private State receive(long round, Wire wire, Map<String, Journal> journals, Stopwatch age) throws IOException {
+    private State receive(long round, TransferConnection wire, Map<String, Journal> journals, Stopwatch age) throws IOException {
         while (wire.in.readBoolean()) {
             for (Journal journal : journals.values()) {
                 journal.receive(wire, stepped);
             }
         }
-        Map<String, Top> tops = new TreeMap<>(state().volumes());
+        Map<String, RootDirectory> tops = new TreeMap<>(state().volumes());
         long growthBytes = 0;
         for (var journal : journals.entrySet()) {
             journal.getValue().receive(wire, stepped);
-            tops.put(journal.getKey(), new Top(wire.in.readLong(), wire.in.readBoolean()));
+            tops.put(journal.getKey(), new RootDirectory(wire.in.readLong(), wire.in.readBoolean()));
             growthBytes += journal.getValue().seal();
         }
-        Space.OF_STANDBY.require(file.path(), growthBytes);
+        DiskSpacePolicy.OF_STANDBY.require(file.path(), growthBytes);
         var made = new Round(
                 round,
                 List.copyOf(journals.keySet()),
@@ -217,7 +217,7 @@ public final class StandbyCopy {
         for (var journal : journals.entrySet()) {
             if (!state.isApplied() && state.round().volumes().contains(journal.getKey())) {
                 journal.getValue().replay(stepped);
-                new Inventory(places.apply(journal.getKey())).save();
+                new StandbyFingerprint(places.apply(journal.getKey())).save();
             } else {
                 journal.getValue().abandon();
             }
@@ -234,7 +234,7 @@ public final class StandbyCopy {
     }
 
     private void clear(String volume, Journal journal, State state) throws IOException {
-        journal.clear(state.volumes().getOrDefault(volume, new Top(0, false)).modifiedNanos());
+        journal.clear(state.volumes().getOrDefault(volume, new RootDirectory(0, false)).modifiedNanos());
         stepped.run();
     }
 
@@ -242,7 +242,7 @@ public final class StandbyCopy {
     private void recover() throws IOException {
         uninterrupted(() -> {
             Map<String, Journal> journals = new LinkedHashMap<>();
-            try (var blocks = new Blocks()) {
+            try (var blocks = new BlockReader()) {
                 // A killed daemon's commit may not be on the disk yet.
                 sync();
                 for (String volume : whole()) {
@@ -262,7 +262,7 @@ public final class StandbyCopy {
                 recover();
             }
         } catch (IOException failure) {
-            if (Space.isNamedIn(String.valueOf(failure.getMessage()))) {
+            if (DiskSpacePolicy.isNamedIn(String.valueOf(failure.getMessage()))) {
                 throw failure;
             }
             LOG.log(Level.WARNING, () -> "standby is damaged, and is copied again reason=" + failure.getMessage());
@@ -279,13 +279,13 @@ public final class StandbyCopy {
             recover();
             uninterrupted(() -> {
                 for (String volume : whole()) {
-                    new Inventory(places.apply(volume)).verify();
+                    new StandbyFingerprint(places.apply(volume)).verify();
                     Subvolumes.delete(places.apply(volume).resolve("incoming"));
                 }
                 sync();
             });
         } catch (IOException failure) {
-            throw Space.OF_STANDBY.explained(failure);
+            throw DiskSpacePolicy.OF_STANDBY.explained(failure);
         }
     }
 
@@ -296,11 +296,11 @@ public final class StandbyCopy {
         stepped.run();
     }
 
-    private interface Work {
+    private interface DiskOperation {
         void run() throws IOException;
     }
 
-    private static void uninterrupted(Work work) throws IOException {
+    private static void uninterrupted(DiskOperation work) throws IOException {
         boolean _ = SingleUseThread.run(() -> {
             work.run();
             return true;

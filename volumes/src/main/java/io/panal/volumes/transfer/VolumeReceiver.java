@@ -22,21 +22,21 @@ public final class VolumeReceiver {
     private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
 
     private final Pass pass;
-    private final Wire wire;
+    private final TransferConnection wire;
     private final Path staging;
     private final Path notes;
-    private final Space space;
-    private final Arrival arrival;
-    private Tree tree;
+    private final DiskSpacePolicy space;
+    private final ProgressTracker arrival;
+    private VolumeTree tree;
 
-    private VolumeReceiver(Pass pass, Wire wire, Path staging, Progress progress, Space space) {
+    private VolumeReceiver(Pass pass, TransferConnection wire, Path staging, Progress progress, DiskSpacePolicy space) {
         this.space = space;
         this.pass = pass;
         this.wire = wire;
         this.staging = staging;
         this.notes = staging.resolve("incoming");
-        this.tree = new Tree(staging.resolve("_data"));
-        this.arrival = new Arrival(progress);
+        this.tree = new VolumeTree(staging.resolve("_data"));
+        this.arrival = new ProgressTracker(progress);
     }
 
     /// Makes `_data` in `staging`; only after the last pass is it complete. Until then `incoming` beside it
@@ -49,27 +49,27 @@ public final class VolumeReceiver {
     /// @throws CopyRefusedException if another attempt is pointless
     public static void receive(Pass pass, Socket from, Path staging, Progress progress)
             throws IOException, InterruptedException {
-        receive(pass, Wire.over(from, Wire.TIMEOUT), staging, progress);
+        receive(pass, TransferConnection.over(from, TransferConnection.TIMEOUT), staging, progress);
     }
 
-    static void receive(Pass pass, Wire wire, Path staging, Progress progress)
+    static void receive(Pass pass, TransferConnection wire, Path staging, Progress progress)
             throws IOException, InterruptedException {
-        receive(pass, wire, staging, progress, Space.OF_TARGET);
+        receive(pass, wire, staging, progress, DiskSpacePolicy.OF_TARGET);
     }
 
     /// For a copy beside its volume, whose users need room too.
-    static void receiveHere(Pass pass, Wire wire, Path staging) throws IOException, InterruptedException {
-        receive(pass, wire, staging, (_, _) -> {}, Space.OF_SOURCE);
+    static void receiveHere(Pass pass, TransferConnection wire, Path staging) throws IOException, InterruptedException {
+        receive(pass, wire, staging, (_, _) -> {}, DiskSpacePolicy.OF_SOURCE);
     }
 
-    private static void receive(Pass pass, Wire wire, Path staging, Progress progress, Space space)
+    private static void receive(Pass pass, TransferConnection wire, Path staging, Progress progress, DiskSpacePolicy space)
             throws IOException, InterruptedException {
         Path place = staging.toAbsolutePath().normalize();
         wire.run(() -> {
             if (!IN_USE.add(place)) {
                 throw new IOException("an earlier copy to %s has not ended yet".formatted(place));
             }
-            try (var blocks = new Blocks()) {
+            try (var blocks = new BlockReader()) {
                 new VolumeReceiver(pass, wire, place, progress, space).serve(blocks);
             } catch (IOException failure) {
                 throw space.explained(failure);
@@ -80,21 +80,21 @@ public final class VolumeReceiver {
     }
 
     /// The first pass of a standby, on a wire that runs.
-    static void seed(Wire wire, Path staging, Blocks blocks) throws IOException, InterruptedException {
-        new VolumeReceiver(Pass.FIRST, wire, staging, (_, _) -> {}, Space.OF_STANDBY).serve(blocks);
+    static void seed(TransferConnection wire, Path staging, BlockReader blocks) throws IOException, InterruptedException {
+        new VolumeReceiver(Pass.FIRST, wire, staging, (_, _) -> {}, DiskSpacePolicy.OF_STANDBY).serve(blocks);
     }
 
-    private void serve(Blocks blocks) throws IOException, InterruptedException {
+    private void serve(BlockReader blocks) throws IOException, InterruptedException {
         greet();
-        try (StoredSums sums = StoredSums.take(notes.resolve("sums"), blocks);
+        try (ChecksumStore sums = ChecksumStore.take(notes.resolve("sums"), blocks);
                 var budget = new ListBudget()) {
             serve(blocks, sums, budget);
         }
     }
 
-    private void serve(Blocks blocks, StoredSums sums, ListBudget budget) throws IOException, InterruptedException {
-        Supplier<FileReceiving> fresh = () -> new FileReceiving(wire, tree, blocks, sums, arrival, budget);
-        FileReceiving files = fresh.get();
+    private void serve(BlockReader blocks, ChecksumStore sums, ListBudget budget) throws IOException, InterruptedException {
+        Supplier<FileSyncTarget> fresh = () -> new FileSyncTarget(wire, tree, blocks, sums, arrival, budget);
+        FileSyncTarget files = fresh.get();
         for (Request request = Request.OFFER; request != Request.FINISH; ) {
             request = Request.read(wire);
             switch (request) {
@@ -107,7 +107,7 @@ public final class VolumeReceiver {
                     files = fresh.get();
                 }
                 case VERIFY ->
-                    tree.sum(wire.in.readBoolean() ? sums::of : _ -> Sum.ZERO).write(wire.out);
+                    tree.sum(wire.in.readBoolean() ? sums::of : _ -> Checksum.ZERO).write(wire.out);
                 case FLUSH -> flush();
                 case FINISH -> finish(sums);
             }
@@ -129,9 +129,9 @@ public final class VolumeReceiver {
         wire.out.flush();
     }
 
-    private void settle(StoredSums sums) throws IOException {
+    private void settle(ChecksumStore sums) throws IOException {
         var bytes = new ByteArrayOutputStream();
-        SettledTrees.of(new Tree(tree.top()), (path, file) -> Optional.of(Tree.sumOf(path, file, sums::of)))
+        StableDirectories.of(new VolumeTree(tree.top()), (path, file) -> Optional.of(VolumeTree.sumOf(path, file, sums::of)))
                 .write(new DataOutputStream(bytes));
         settled().save(bytes.toByteArray());
         wire.out.writeBoolean(true);
@@ -139,13 +139,13 @@ public final class VolumeReceiver {
 
     private void skip() throws IOException {
         Optional<byte[]> noted = wire.in.readBoolean() ? settled().load() : Optional.empty();
-        SettledTrees settled = noted.isEmpty()
-                ? SettledTrees.NONE
-                : SettledTrees.read(new DataInputStream(new ByteArrayInputStream(noted.get())))
-                        .unchanged(new Tree(tree.top()));
+        StableDirectories settled = noted.isEmpty()
+                ? StableDirectories.NONE
+                : StableDirectories.read(new DataInputStream(new ByteArrayInputStream(noted.get())))
+                        .unchanged(new VolumeTree(tree.top()));
         settled.write(wire.out);
         wire.out.flush();
-        tree = new Tree(tree.top(), settled.equalIn(SettledTrees.read(wire.in)));
+        tree = new VolumeTree(tree.top(), settled.equalIn(StableDirectories.read(wire.in)));
     }
 
     private DurableFile settled() {
@@ -158,7 +158,7 @@ public final class VolumeReceiver {
         wire.out.writeBoolean(true);
     }
 
-    private void finish(StoredSums sums) throws IOException {
+    private void finish(ChecksumStore sums) throws IOException {
         switch (pass) {
             // Each round has ended with a flush.
             case FIRST -> sums.save();

@@ -1,7 +1,7 @@
 package io.panal.volumes.transfer;
 
 import io.panal.containers.specification.Subvolumes;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Stopwatch;
 import java.io.Closeable;
@@ -24,12 +24,12 @@ public final class VolumeSender implements Closeable {
     private static final System.Logger LOG = System.getLogger(VolumeSender.class.getName());
     private static final int MOST_ROUNDS = 6;
 
-    private final KnownSums settled = new KnownSums();
+    private final ChecksumCache settled = new ChecksumCache();
     private final ReentrantLock running = new ReentrantLock();
-    private final Tree tree;
+    private final VolumeTree tree;
     private final Path scratch;
     private final Optional<Flush> flush;
-    private SettledTrees still = SettledTrees.NONE;
+    private StableDirectories still = StableDirectories.NONE;
 
     /// Makes the volume's users write out what they would otherwise write when they stop.
     public interface Flush {
@@ -43,7 +43,7 @@ public final class VolumeSender implements Closeable {
 
     /// @param flush runs before the last round of the first pass
     public VolumeSender(Path data, Path scratch, Optional<Flush> flush) {
-        this.tree = new Tree(data);
+        this.tree = new VolumeTree(data);
         this.scratch = scratch;
         this.flush = flush;
     }
@@ -53,14 +53,14 @@ public final class VolumeSender implements Closeable {
     /// @param to connected, and for this call only
     /// @throws CopyRefusedException if another attempt is pointless
     public void send(Pass pass, Socket to) throws IOException, InterruptedException {
-        send(pass, Wire.over(to, Wire.TIMEOUT));
+        send(pass, TransferConnection.over(to, TransferConnection.TIMEOUT));
     }
 
-    /// The same on this host: makes `_data` in `staging`, and leaves [Space#reserveBeside] free.
+    /// The same on this host: makes `_data` in `staging`, and leaves [DiskSpacePolicy#reserveBeside] free.
     public void copyTo(Pass pass, Path staging) throws IOException, InterruptedException {
         Pipe there = Pipe.open();
         Pipe back = Pipe.open();
-        Wire target = Wire.over(there.source(), back.sink());
+        TransferConnection target = TransferConnection.over(there.source(), back.sink());
         var receiving = new FutureTask<>(() -> {
             VolumeReceiver.receiveHere(pass, target, staging);
             return staging;
@@ -68,7 +68,7 @@ public final class VolumeSender implements Closeable {
         // The receiver's failure arrives through the wire.
         Thread receiver = Thread.ofVirtual().name("volume-copy-local").start(receiving);
         try {
-            send(pass, Wire.over(back.source(), there.sink()));
+            send(pass, TransferConnection.over(back.source(), there.sink()));
         } finally {
             receiver.interrupt();
             SingleUseThread.awaitEnd(receiver);
@@ -79,8 +79,8 @@ public final class VolumeSender implements Closeable {
         }
     }
 
-    void send(Pass pass, Wire wire) throws IOException, InterruptedException {
-        try (var _ = Held.lockInterruptibly(running)) {
+    void send(Pass pass, TransferConnection wire) throws IOException, InterruptedException {
+        try (var _ = HeldLock.lockInterruptibly(running)) {
             Stopwatch watch = Stopwatch.started();
             wire.run(() -> lead(pass, wire));
             LOG.log(
@@ -91,7 +91,7 @@ public final class VolumeSender implements Closeable {
     }
 
     /// Makes the first copy of a standby, on a wire that runs.
-    static void seed(Wire wire, Path data, Path scratch) throws IOException, InterruptedException {
+    static void seed(TransferConnection wire, Path data, Path scratch) throws IOException, InterruptedException {
         var sender = new VolumeSender(data, scratch);
         try {
             sender.lead(Pass.FIRST, wire);
@@ -101,7 +101,7 @@ public final class VolumeSender implements Closeable {
     }
 
     /// One pass, on a wire that runs.
-    void lead(Pass pass, Wire wire) throws IOException, InterruptedException {
+    void lead(Pass pass, TransferConnection wire) throws IOException, InterruptedException {
         Rsync.require("source");
         if (!Files.isDirectory(tree.top())) {
             throw new CopyRefusedException("the volume's directory %s does not exist".formatted(tree.top()));
@@ -110,7 +110,7 @@ public final class VolumeSender implements Closeable {
         wire.out.writeUTF(pass.name());
         wire.out.flush();
         wire.in.readBoolean();
-        try (var files = new FileSending(wire, pass, tree, settled)) {
+        try (var files = new FileSyncSource(wire, pass, tree, settled)) {
             switch (pass) {
                 case FIRST -> first(wire, files);
                 case LAST -> last(wire, files);
@@ -120,7 +120,7 @@ public final class VolumeSender implements Closeable {
     }
 
     /// Each round sends what has changed during the one before, as long as rounds get shorter.
-    private void first(Wire wire, FileSending files) throws IOException, InterruptedException {
+    private void first(TransferConnection wire, FileSyncSource files) throws IOException, InterruptedException {
         Duration before = Duration.ZERO;
         boolean isOver = false;
         for (int round = 1; !isOver || files.isBrokenOff(); round++) {
@@ -146,13 +146,13 @@ public final class VolumeSender implements Closeable {
         }
     }
 
-    private void last(Wire wire, FileSending files) throws IOException, InterruptedException {
+    private void last(TransferConnection wire, FileSyncSource files) throws IOException, InterruptedException {
         files.skip(still);
         files.round(false, scratch.resolve("root"));
         if (isEqual(wire, files)) {
             return;
         }
-        files.skip(SettledTrees.NONE);
+        files.skip(StableDirectories.NONE);
         LOG.log(Level.WARNING, () -> "copy of a volume differs, comparing all files again path=" + tree.top());
         files.round(true, scratch.resolve("root"));
         if (!isEqual(wire, files)) {
@@ -162,14 +162,14 @@ public final class VolumeSender implements Closeable {
         }
     }
 
-    private static boolean isEqual(Wire wire, FileSending files) throws IOException {
+    private static boolean isEqual(TransferConnection wire, FileSyncSource files) throws IOException {
         Request.VERIFY.write(wire);
         wire.out.writeBoolean(true);
         wire.out.flush();
-        return files.treeSum().equals(Sum.read(wire.in));
+        return files.treeSum().equals(Checksum.read(wire.in));
     }
 
-    private static void ask(Request request, Wire wire) throws IOException {
+    private static void ask(Request request, TransferConnection wire) throws IOException {
         request.write(wire);
         wire.out.flush();
         wire.in.readBoolean();
@@ -178,7 +178,7 @@ public final class VolumeSender implements Closeable {
     /// Waits for a running pass, and deletes the scratch directory.
     @Override
     public void close() throws IOException {
-        try (var _ = Held.lock(running)) {
+        try (var _ = HeldLock.lock(running)) {
             settled.clear();
             Subvolumes.delete(scratch);
         }

@@ -16,7 +16,7 @@ class VolumeCopiesTest {
     @Test
     void aFormerCacheCanBePinned(@TempDir Path directory) throws IOException {
         var volumes = new Volumes(directory.resolve("volumes"));
-        Volumes.Volume cache = volumes.ensure(Volumes.Wish.of("rows"), Map.of(Label.VOLUME_PIN.key(), "false"));
+        Volumes.Volume cache = volumes.ensure(Volumes.RequestedVolume.of("rows"), Map.of(Label.VOLUME_PIN.key(), "false"));
         Files.writeString(cache.data().resolve("row"), "honey");
 
         assertThat(VolumeCopies.content(volumes, "rows")).isEqualTo(Volume.Content.FILLED);

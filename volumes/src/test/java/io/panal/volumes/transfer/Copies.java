@@ -132,13 +132,13 @@ final class Copies {
     }
 
     /// Work on a thread of its own.
-    record Side(Thread thread, FutureTask<Boolean> result) {
-        static Side start(Wire.Work work) {
+    record TransferThread(Thread thread, FutureTask<Boolean> result) {
+        static TransferThread start(TransferConnection.ProtocolHandler work) {
             var result = new FutureTask<>((Callable<Boolean>) () -> {
                 work.run();
                 return true;
             });
-            return new Side(Thread.ofVirtual().start(result), result);
+            return new TransferThread(Thread.ofVirtual().start(result), result);
         }
 
         Throwable failure() throws InterruptedException {
@@ -155,7 +155,7 @@ final class Copies {
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket target = counting(server, bytes);
                 Socket source = server.accept()) {
-            Side receiving = Side.start(() -> VolumeReceiver.receive(pass, target, staging, (_, _) -> {}));
+            TransferThread receiving = TransferThread.start(() -> VolumeReceiver.receive(pass, target, staging, (_, _) -> {}));
             sender.send(pass, source);
             receiving.result().get();
         }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.panal.kernel.system.HostMounts;
 import io.panal.kernel.testing.RequiresRoot;
 import io.panal.volumes.transfer.Copies.Connection;
-import io.panal.volumes.transfer.Copies.Side;
+import io.panal.volumes.transfer.Copies.TransferThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -89,14 +89,14 @@ class HostilePeerTest {
                 os.symlink('../../marker', 'staging/_data/link'); os.symlink('../..', 'staging/_data/directory')
                 """);
         try (var connection = Connection.open()) {
-            Side receiving = Side.start(() ->
+            TransferThread receiving = TransferThread.start(() ->
                     VolumeReceiver.receive(Pass.FIRST, connection.target(), place.resolve("staging"), (_, _) -> {}));
-            Wire wire = Wire.over(connection.source(), Wire.TIMEOUT);
+            TransferConnection wire = TransferConnection.over(connection.source(), TransferConnection.TIMEOUT);
             wire.run(() -> {
                 wire.out.writeInt(Request.VERSION);
                 wire.out.writeUTF(Pass.FIRST.name());
                 Request.PATCH.write(wire);
-                Entry.writePath(wire.out, path.replace("/MARKER", place + "/marker"));
+                FileEntry.writePath(wire.out, path.replace("/MARKER", place + "/marker"));
                 wire.out.write(new byte[2 * Long.BYTES + 1]);
             });
 
@@ -113,14 +113,14 @@ class HostilePeerTest {
                 """);
         try (var connection = Connection.open()) {
             var sender = new VolumeSender(place.resolve("data"), place.resolve("scratch"));
-            Side sending = Side.start(() -> sender.send(Pass.FIRST, connection.source()));
-            Wire wire = Wire.over(connection.target(), Wire.TIMEOUT);
+            TransferThread sending = TransferThread.start(() -> sender.send(Pass.FIRST, connection.source()));
+            TransferConnection wire = TransferConnection.over(connection.target(), TransferConnection.TIMEOUT);
             var heard = new StringBuilder();
 
             assertThatThrownBy(() -> wire.run(() -> {
                         wire.out.write(new byte[2]);
                         wire.out.writeInt(1);
-                        Entry.writePath(wire.out, path);
+                        FileEntry.writePath(wire.out, path);
                         // rsync's input ends at once.
                         wire.out.writeInt(0);
                         wire.out.writeUTF("");
@@ -141,13 +141,13 @@ class HostilePeerTest {
 
     @Test
     void anEndlessOfferEndsTheCopyAndNotTheDaemon() throws Exception {
-        var metadata = new Entry.Metadata(Sum.ZERO, Map.of("trusted.a", new byte[65_536]));
-        var entry = new Entry("file", 0, 1, 0, metadata, Optional.empty(), false);
+        var metadata = new FileEntry.Metadata(Checksum.ZERO, Map.of("trusted.a", new byte[65_536]));
+        var entry = new FileEntry("file", 0, 1, 0, metadata, Optional.empty(), false);
         try (var connection = Connection.open()) {
-            Side receiving = Side.start(() ->
+            TransferThread receiving = TransferThread.start(() ->
                     VolumeReceiver.receive(Pass.FIRST, connection.target(), place.resolve("staging"), (_, _) -> {}));
-            Wire wire = Wire.over(connection.source(), Wire.TIMEOUT);
-            Side.start(() -> wire.run(() -> {
+            TransferConnection wire = TransferConnection.over(connection.source(), TransferConnection.TIMEOUT);
+            TransferThread.start(() -> wire.run(() -> {
                 wire.out.writeInt(Request.VERSION);
                 wire.out.writeUTF(Pass.FIRST.name());
                 Request.OFFER.write(wire);
@@ -179,12 +179,12 @@ class HostilePeerTest {
     @Test
     void aSilentPeerIsGivenUpEvenWhileWeWriteButOneThatWorksIsNot() throws Exception {
         try (var connection = Connection.open()) {
-            Wire writer = Wire.over(connection.source(), TIMEOUT);
-            Side writing = Side.start(() -> writer.run(() -> writer.out.write(new byte[64 << 20])));
+            TransferConnection writer = TransferConnection.over(connection.source(), TIMEOUT);
+            TransferThread writing = TransferThread.start(() -> writer.run(() -> writer.out.write(new byte[64 << 20])));
             try (var other = Connection.open()) {
-                Wire slow = Wire.over(other.target(), TIMEOUT);
-                Wire waiting = Wire.over(other.source(), TIMEOUT);
-                Side.start(() -> slow.run(() -> {
+                TransferConnection slow = TransferConnection.over(other.target(), TIMEOUT);
+                TransferConnection waiting = TransferConnection.over(other.source(), TIMEOUT);
+                TransferThread.start(() -> slow.run(() -> {
                     new CountDownLatch(1).await(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                     slow.out.write(7);
                 }));
@@ -230,12 +230,12 @@ class HostilePeerTest {
 
         static void main(String[] arguments) throws Exception {
             Path place = Path.of(arguments[0]);
-            Wire wire = Wire.over(
-                    new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1])), Wire.TIMEOUT);
+            TransferConnection wire = TransferConnection.over(
+                    new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1])), TransferConnection.TIMEOUT);
             List<String> command = List.of("sh", "-c", "setsid sleep 100 & : > /data/started; sleep 100");
             List<String> line = Sandbox.writing(place.resolve("root"), place.resolve("data"))
                     .around(command);
-            wire.run(() -> new Program("test", line, Set.of(0)).run(wire, _ -> {}));
+            wire.run(() -> new PipedProgram("test", line, Set.of(0)).run(wire, _ -> {}));
         }
     }
 }

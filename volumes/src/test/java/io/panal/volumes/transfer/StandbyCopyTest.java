@@ -11,7 +11,7 @@ import io.panal.kernel.system.HostMounts;
 import io.panal.kernel.system.WriteProbe;
 import io.panal.kernel.testing.RequiresRoot;
 import io.panal.volumes.transfer.Copies.Connection;
-import io.panal.volumes.transfer.Copies.Side;
+import io.panal.volumes.transfer.Copies.TransferThread;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -50,9 +50,9 @@ class StandbyCopyTest {
     private final MemoryAccount.Claim memory = MemoryAccount.claim("a standby round");
     private final long usedBytesBefore = MemoryAccount.OF_DAEMON.usedBytes();
     private List<String> volumes = List.of("a");
-    private Pause.Work beforePause = () -> {};
-    private Pause.Work afterPause = () -> {};
-    private Wire.Work afterStep = () -> {};
+    private Pause.Action beforePause = () -> {};
+    private Pause.Action afterPause = () -> {};
+    private TransferConnection.ProtocolHandler afterStep = () -> {};
     private boolean isStopped;
     private int pauses;
     private long rounds;
@@ -96,7 +96,7 @@ class StandbyCopyTest {
         return lines;
     }
 
-    private StandbyCopy standby(String disk, Wire.Work stepped) {
+    private StandbyCopy standby(String disk, TransferConnection.ProtocolHandler stepped) {
         return new StandbyCopy(disks.resolve(disk + "/state"), disks.resolve(disk)::resolve, () -> {
             try {
                 stepped.run();
@@ -118,8 +118,8 @@ class StandbyCopyTest {
         }
 
         @Override
-        public RoundSender.Place find(String volume) {
-            return new RoundSender.Place(
+        public RoundSender.VolumePaths find(String volume) {
+            return new RoundSender.VolumePaths(
                     data(volume),
                     isStopped
                             ? disks.resolve("scratch-" + volume)
@@ -135,7 +135,7 @@ class StandbyCopyTest {
         public void awaitPermission() {}
 
         @Override
-        public Pause whileFrozen(List<Path> data, Pause.Work work) throws IOException, InterruptedException {
+        public Pause whileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
             pauses++;
             beforePause.run();
             work.run();
@@ -150,7 +150,7 @@ class StandbyCopyTest {
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket target = Copies.counting(server, bytes);
                 Socket source = server.accept()) {
-            Side sending = Side.start(() -> RoundSender.send(source, new Source()));
+            TransferThread sending = TransferThread.start(() -> RoundSender.send(source, new Source()));
             try {
                 standby("to", afterStep).receive(++rounds, volumes, target);
             } finally {
@@ -404,9 +404,9 @@ class StandbyCopyTest {
                 round();
                 assertEqual();
                 try (var connection = Connection.open()) {
-                    Wire wire = Wire.over(connection.source(), Wire.TIMEOUT);
-                    Side.start(() -> wire.run(() -> attack(change, path, wire.out)));
-                    Side.start(() -> standby("to", afterStep).receive(++rounds, volumes, connection.target()))
+                    TransferConnection wire = TransferConnection.over(connection.source(), TransferConnection.TIMEOUT);
+                    TransferThread.start(() -> wire.run(() -> attack(change, path, wire.out)));
+                    TransferThread.start(() -> standby("to", afterStep).receive(++rounds, volumes, connection.target()))
                             .thread()
                             .join();
                 }
@@ -421,7 +421,7 @@ class StandbyCopyTest {
         out.writeBoolean(false);
         change.write(out, change == Change.LINK ? "stolen" : path);
         switch (change) {
-            case LINK -> Entry.writePath(out, path);
+            case LINK -> FileEntry.writePath(out, path);
             case PATCH -> out.write(new byte[17]);
             case CREATE, FINISH -> {
                 new Attributes(0100777, 7, 7, 0, 0, new Attributes.Device(0, 0), "", Map.of("trusted.a", new byte[1]))

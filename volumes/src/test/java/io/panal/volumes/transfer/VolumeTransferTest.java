@@ -12,7 +12,7 @@ import io.panal.containers.specification.Volumes;
 import io.panal.kernel.system.HostMounts;
 import io.panal.kernel.testing.RequiresRoot;
 import io.panal.volumes.transfer.Copies.Connection;
-import io.panal.volumes.transfer.Copies.Side;
+import io.panal.volumes.transfer.Copies.TransferThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -100,7 +100,7 @@ class VolumeTransferTest {
 
     private static Path volume(String disk, String script) throws Exception {
         Path data =
-                new Volumes(place(disk)).ensure(Volumes.Wish.of("db"), Map.of()).data();
+                new Volumes(place(disk)).ensure(Volumes.RequestedVolume.of("db"), Map.of()).data();
         python(data, script);
         return data;
     }
@@ -148,14 +148,14 @@ class VolumeTransferTest {
         Path data = volume(from, Copies.EVERYTHING + "put('big', noise(20 * M))");
         Path staging = place(to);
         try (var connection = Connection.open()) {
-            Side sending = Side.start(() -> sender(data).send(Pass.FIRST, connection.source()));
+            TransferThread sending = TransferThread.start(() -> sender(data).send(Pass.FIRST, connection.source()));
             Progress cancelling = (done, total) -> {
                 if (done > total / 2) {
                     sending.thread().interrupt();
                 }
             };
-            Side receiving =
-                    Side.start(() -> VolumeReceiver.receive(Pass.FIRST, connection.target(), staging, cancelling));
+            TransferThread receiving =
+                    TransferThread.start(() -> VolumeReceiver.receive(Pass.FIRST, connection.target(), staging, cancelling));
             assertThat(sending.failure()).isInstanceOf(InterruptedException.class);
             assertThat(receiving.failure()).isExactlyInstanceOf(IOException.class);
         }
@@ -222,7 +222,7 @@ class VolumeTransferTest {
                 while time.time() - os.stat('small').st_ctime < %d / 1000: time.sleep(0.05)
                 print(); input()
                 for each in maps: each[:5] = b'later'
-                """.formatted(FileSending.SETTLING_TIME.toMillis() + 50));
+                """.formatted(FileSyncSource.SETTLING_TIME.toMillis() + 50));
         service.getInputStream().read();
 
         try (var sender = sender(data)) {
@@ -305,8 +305,8 @@ class VolumeTransferTest {
         };
 
         try (var connection = Connection.open()) {
-            Side sending = Side.start(() -> sender(data).send(Pass.LAST, connection.source()));
-            Side receiving = Side.start(() -> VolumeReceiver.receive(Pass.LAST, connection.target(), staging, writing));
+            TransferThread sending = TransferThread.start(() -> sender(data).send(Pass.LAST, connection.source()));
+            TransferThread receiving = TransferThread.start(() -> VolumeReceiver.receive(Pass.LAST, connection.target(), staging, writing));
 
             assertThat(sending.failure()).hasMessageContaining("the copy differs from the volume");
             assertThat(receiving.failure()).hasMessageContaining("the copy differs from the volume");
@@ -364,11 +364,11 @@ class VolumeTransferTest {
         };
 
         try (var connection = Connection.open()) {
-            Side sending = Side.start(() -> sender(data).send(Pass.FIRST, connection.source()));
-            Side receiving =
-                    Side.start(() -> VolumeReceiver.receive(Pass.FIRST, connection.target(), staging, shrinking));
+            TransferThread sending = TransferThread.start(() -> sender(data).send(Pass.FIRST, connection.source()));
+            TransferThread receiving =
+                    TransferThread.start(() -> VolumeReceiver.receive(Pass.FIRST, connection.target(), staging, shrinking));
 
-            for (Side side : List.of(sending, receiving)) {
+            for (TransferThread side : List.of(sending, receiving)) {
                 assertThat(side.failure())
                         .isInstanceOf(CopyRefusedException.class)
                         .hasMessageContainingAll(words, "or choose another node");

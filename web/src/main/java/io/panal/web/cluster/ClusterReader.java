@@ -2,7 +2,7 @@ package io.panal.web.cluster;
 
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.json.JsonObject;
-import io.panal.web.cluster.Lookout.News;
+import io.panal.web.cluster.ManagerConnection.Notification;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,9 +29,9 @@ final class ClusterReader {
     /// this time.
     private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(2);
 
-    private final Managers managers;
+    private final ManagerSelector managers;
     private final Consumer<Report> reports;
-    private @Nullable Visit visit;
+    private @Nullable ManagerSession visit;
     private Optional<Duration> searchingSince = Optional.empty();
     private Duration nextSearch;
     private Optional<String> trouble = Optional.empty();
@@ -40,7 +40,7 @@ final class ClusterReader {
 
     /// What other threads tell the reader.
     sealed interface Report {
-        record From(Lookout lookout, News news) implements Report {}
+        record FromConnection(ManagerConnection lookout, Notification news) implements Report {}
 
         record Found(DaemonAddress manager, Duration began) implements Report {}
 
@@ -48,21 +48,21 @@ final class ClusterReader {
     }
 
     /// The time with one manager.
-    private static final class Visit {
-        final Lookout lookout;
-        final ReadingPlan plan = new ReadingPlan();
-        final ClusterCopy copy = new ClusterCopy();
+    private static final class ManagerSession {
+        final ManagerConnection lookout;
+        final RefreshSchedule plan = new RefreshSchedule();
+        final ClusterCache copy = new ClusterCache();
         Duration listenedAt;
         boolean isListening;
 
-        Visit(Lookout lookout, Duration now) {
+        ManagerSession(ManagerConnection lookout, Duration now) {
             this.lookout = lookout;
             this.listenedAt = now;
         }
     }
 
     /// @param reports is called on other threads, and must hand each to [#accept]
-    ClusterReader(Managers managers, Consumer<Report> reports, Duration now) {
+    ClusterReader(ManagerSelector managers, Consumer<Report> reports, Duration now) {
         this.managers = managers;
         this.reports = reports;
         this.nextSearch = now;
@@ -72,7 +72,7 @@ final class ClusterReader {
     ///
     /// @return when to call this again at the latest, if a question waits for its time
     Optional<Duration> step(Duration now, boolean isWatched) {
-        Visit current = visit;
+        ManagerSession current = visit;
         boolean isLate = hasWaited(LATE_AFTER, now);
         managers.prefer(Optional.ofNullable(current)
                 .filter(each -> !isLate && each.plan.isComplete())
@@ -101,7 +101,7 @@ final class ClusterReader {
     }
 
     private Optional<Duration> waitingSince() {
-        Visit current = visit;
+        ManagerSession current = visit;
         if (current == null) {
             return searchingSince;
         }
@@ -128,9 +128,9 @@ final class ClusterReader {
     }
 
     void accept(Report report, Duration now) {
-        Visit current = visit;
+        ManagerSession current = visit;
         switch (report) {
-            case Report.From(Lookout lookout, News news) -> {
+            case Report.FromConnection(ManagerConnection lookout, Notification news) -> {
                 if (current != null && current.lookout.equals(lookout)) {
                     accept(current, news, now);
                 }
@@ -139,8 +139,8 @@ final class ClusterReader {
                 if (isAwaited(began)) {
                     leave(now);
                     took = now.minus(began);
-                    var lookout = new Lookout(manager, (from, news) -> reports.accept(new Report.From(from, news)));
-                    visit = new Visit(lookout, now);
+                    var lookout = new ManagerConnection(manager, (from, news) -> reports.accept(new Report.FromConnection(from, news)));
+                    visit = new ManagerSession(lookout, now);
                     lookout.listen();
                 }
             }
@@ -159,26 +159,26 @@ final class ClusterReader {
         return waitingSince().filter(since -> since.compareTo(began) <= 0).isPresent();
     }
 
-    private void accept(Visit current, News news, Duration now) {
+    private void accept(ManagerSession current, Notification news, Duration now) {
         switch (news) {
-            case News.Listening(boolean isPanal) -> {
+            case Notification.Listening(boolean isPanal) -> {
                 took = now.minus(current.listenedAt);
                 current.isListening = true;
                 current.plan.begin(isPanal, now);
             }
-            case News.Changed(PicturePart part, String service)
+            case Notification.Changed(PicturePart part, String service)
             when part == PicturePart.TASKS && current.copy.isCrashing(service) -> current.plan.hearOfLoop(service, now);
-            case News.Changed(PicturePart part, String service) -> current.plan.hear(part, service, now);
-            case News.Answered(Question question, List<JsonObject> response) ->
+            case Notification.Changed(PicturePart part, String service) -> current.plan.hear(part, service, now);
+            case Notification.ListReceived(ListQuery question, List<JsonObject> response) ->
                 accept(current, question, response, now);
-            case News.Missed(Question.OfServices question) -> {
+            case Notification.ServiceNotFound(ListQuery.OfServices question) -> {
                 current.plan.answered(question, now);
                 for (String service : question.services()) {
                     current.plan.add(PicturePart.SERVICES, service, now);
                     current.plan.add(PicturePart.TASKS, service, now);
                 }
             }
-            case News.Lost(IOException failure) -> {
+            case Notification.Lost(IOException failure) -> {
                 leave(now);
                 // If a manager that served well has ended, another one may take over unnoticed.
                 if (!current.plan.isComplete() || now.minus(current.listenedAt).compareTo(REFUSAL_PAUSE) < 0) {
@@ -191,7 +191,7 @@ final class ClusterReader {
         }
     }
 
-    private void accept(Visit current, Question question, List<JsonObject> response, Duration now) {
+    private void accept(ManagerSession current, ListQuery question, List<JsonObject> response, Duration now) {
         boolean isFirst = !current.plan.isComplete();
         current.plan.answered(question, now);
         Set<String> added = current.copy.accept(question, response);
@@ -213,7 +213,7 @@ final class ClusterReader {
 
     /// Closes the connections. The next step opens others.
     void leave(Duration now) {
-        Visit previous = visit;
+        ManagerSession previous = visit;
         visit = null;
         searchingSince = Optional.empty();
         nextSearch = now;
@@ -226,8 +226,8 @@ final class ClusterReader {
     /// The cluster as far as it is known.
     ///
     /// @param last stays while there is nothing better
-    Sighting sighting(Sighting last, Instant now) {
-        Visit current = visit;
+    ClusterObservation sighting(ClusterObservation last, Instant now) {
+        ManagerSession current = visit;
         if (trouble.isPresent()) {
             return last.unreachable(trouble.get());
         }

@@ -22,34 +22,34 @@ public final class ClusterWatch implements AutoCloseable {
     /// Viewers hear of the picture's age at least this often.
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    private final Managers managers;
-    private final BlockingQueue<Letter> mailbox = new LinkedBlockingQueue<>();
+    private final ManagerSelector managers;
+    private final BlockingQueue<Message> mailbox = new LinkedBlockingQueue<>();
 
     // Only the watch's own thread uses these fields.
     private final Map<Object, Consumer<ObjectNode>> viewers = new LinkedHashMap<>();
     private final History history = new History();
     private final ClusterReader reader;
-    private Sighting last = Sighting.NONE;
+    private ClusterObservation last = ClusterObservation.NONE;
     private Duration leftAt = now().minus(History.LENGTH);
     private boolean isClosed;
     private Duration nextTick = now();
 
-    private sealed interface Letter {
-        record Joined(Object key, Consumer<ObjectNode> viewer) implements Letter {}
+    private sealed interface Message {
+        record Joined(Object key, Consumer<ObjectNode> viewer) implements Message {}
 
-        record Left(Object key) implements Letter {}
+        record Left(Object key) implements Message {}
 
-        record Reported(ClusterReader.Report report) implements Letter {}
+        record Reported(ClusterReader.Report report) implements Message {}
 
-        record Told(Event event) implements Letter {}
+        record ExternalEvent(Event event) implements Message {}
 
-        record Closed() implements Letter {}
+        record Closed() implements Message {}
     }
 
     /// @param managers the managers, of which any may answer; closed with this watch
-    public ClusterWatch(Managers managers) {
+    public ClusterWatch(ManagerSelector managers) {
         this.managers = managers;
-        this.reader = new ClusterReader(managers, report -> mailbox.add(new Letter.Reported(report)), now());
+        this.reader = new ClusterReader(managers, report -> mailbox.add(new Message.Reported(report)), now());
         Thread _ = Thread.ofVirtual().name("cluster watch").start(this::run);
     }
 
@@ -60,8 +60,8 @@ public final class ClusterWatch implements AutoCloseable {
     /// @return ends this; a few more messages may follow
     public Runnable subscribe(Consumer<ObjectNode> viewer) {
         Object key = new Object();
-        mailbox.add(new Letter.Joined(key, viewer));
-        return () -> mailbox.add(new Letter.Left(key));
+        mailbox.add(new Message.Joined(key, viewer));
+        return () -> mailbox.add(new Message.Left(key));
     }
 
     /// Begins to watch before the first viewer comes, who then need not wait for the cluster's lists.
@@ -71,12 +71,12 @@ public final class ClusterWatch implements AutoCloseable {
 
     /// Adds an event to the time line that the cluster does not report, such as a fault caused by a user.
     public void tell(Event event) {
-        mailbox.add(new Letter.Told(event));
+        mailbox.add(new Message.ExternalEvent(event));
     }
 
     @Override
     public void close() {
-        mailbox.add(new Letter.Closed());
+        mailbox.add(new Message.Closed());
     }
 
     private static Duration now() {
@@ -113,7 +113,7 @@ public final class ClusterWatch implements AutoCloseable {
         Duration until = reader.step(now(), isWatched())
                 .filter(next -> next.compareTo(nextTick) < 0)
                 .orElse(nextTick);
-        List<Letter> letters = new ArrayList<>();
+        List<Message> letters = new ArrayList<>();
         Optional.ofNullable(mailbox.poll(until.minus(now()).toNanos(), TimeUnit.NANOSECONDS))
                 .ifPresent(letters::add);
         mailbox.drainTo(letters);
@@ -129,26 +129,26 @@ public final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    private static boolean isResponse(Letter letter) {
-        return letter instanceof Letter.Reported(ClusterReader.Report report)
-                && !(report instanceof ClusterReader.Report.From from && from.news() instanceof Lookout.News.Changed);
+    private static boolean isResponse(Message letter) {
+        return letter instanceof Message.Reported(ClusterReader.Report report)
+                && !(report instanceof ClusterReader.Report.FromConnection from && from.news() instanceof ManagerConnection.Notification.Changed);
     }
 
-    private void accept(Letter letter) {
+    private void accept(Message letter) {
         switch (letter) {
-            case Letter.Joined(Object key, Consumer<ObjectNode> viewer) -> {
+            case Message.Joined(Object key, Consumer<ObjectNode> viewer) -> {
                 viewers.put(key, viewer);
-                if (!last.equals(Sighting.NONE)) {
+                if (!last.equals(ClusterObservation.NONE)) {
                     greet(viewer);
                 }
             }
-            case Letter.Left(Object key) -> {
+            case Message.Left(Object key) -> {
                 viewers.remove(key);
                 leftAt = now();
             }
-            case Letter.Reported(ClusterReader.Report report) -> reader.accept(report, now());
-            case Letter.Told(Event event) -> publish(event);
-            case Letter.Closed() -> isClosed = true;
+            case Message.Reported(ClusterReader.Report report) -> reader.accept(report, now());
+            case Message.ExternalEvent(Event event) -> publish(event);
+            case Message.Closed() -> isClosed = true;
         }
     }
 
@@ -159,14 +159,14 @@ public final class ClusterWatch implements AutoCloseable {
         return message("fresh", fresh.put("took", reader.took().toMillis()).put("clock", now.toMillis()));
     }
 
-    private void publish(Sighting seen) {
+    private void publish(ClusterObservation seen) {
         if (seen.equals(last)) {
             return;
         }
         Instant at = Instant.now();
-        Sighting before = last;
+        ClusterObservation before = last;
         last = seen;
-        if (before.equals(Sighting.NONE)) {
+        if (before.equals(ClusterObservation.NONE)) {
             history.begin(seen.picture(), at);
             viewers.values().forEach(this::greet);
             return;

@@ -33,7 +33,7 @@ public final class Deployment {
         public static final Progress NONE = new Progress("none", "", "", "", "");
     }
 
-    public Deployment(DaemonAddress manager, StackEditing.Accepted accepted) {
+    public Deployment(DaemonAddress manager, StackEditing.AcceptedChange accepted) {
         thread = Thread.ofVirtual().name("deployment").unstarted(() -> run(manager, accepted));
     }
 
@@ -54,7 +54,7 @@ public final class Deployment {
         return state.equals("changing") && Instant.now().isBefore(startedAt.plus(CHANGE_TIMEOUT));
     }
 
-    private void run(DaemonAddress manager, StackEditing.Accepted accepted) {
+    private void run(DaemonAddress manager, StackEditing.AcceptedChange accepted) {
         String reason = "the server could not follow the deployment: see its log";
         try (var session = new ServerSession(manager, new PrintStream(output, true, StandardCharsets.UTF_8))) {
             var stacks = new StackEditing(session);

@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 record DownNodes(Set<String> all, Set<String> missed) {
     static final DownNodes NONE = new DownNodes(Set.of(), Set.of());
 
-    /// @param nodes the nodes from [Drawing#nodes]
+    /// @param nodes the nodes from [PictureJson#nodes]
     static DownNodes of(Collection<ObjectNode> nodes) {
         return new DownNodes(
                 ids(nodes, _ -> true),

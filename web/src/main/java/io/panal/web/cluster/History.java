@@ -17,13 +17,13 @@ final class History {
 
     private static final int MOST_EVENTS = 500;
 
-    private final ArrayDeque<Step> steps = new ArrayDeque<>();
+    private final ArrayDeque<Delta> steps = new ArrayDeque<>();
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private Picture first = Picture.NONE;
     private Instant begin = Instant.EPOCH;
     private long characters;
 
-    private record Step(Instant at, ObjectNode changes, long characters) {}
+    private record Delta(Instant at, ObjectNode changes, long characters) {}
 
     /// Starts again with a picture.
     void begin(Picture picture, Instant at) {
@@ -35,7 +35,7 @@ final class History {
 
     /// @param changes the changes, from [Picture#since]
     void add(ObjectNode changes, Instant at) {
-        var step = new Step(at, changes, changes.toString().length());
+        var step = new Delta(at, changes, changes.toString().length());
         steps.add(step);
         characters += step.characters();
         forget(at);
@@ -50,7 +50,7 @@ final class History {
         Instant oldest = now.minus(LENGTH);
         while (!steps.isEmpty()
                 && (characters > MOST_CHARACTERS || steps.getFirst().at().isBefore(oldest))) {
-            Step step = steps.remove();
+            Delta step = steps.remove();
             characters -= step.characters();
             first = first.after(step.changes());
             begin = step.at();

@@ -12,19 +12,19 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Describes in sentences what changed between two pictures of a cluster.
 final class PictureChanges {
-    private final Sighting before;
-    private final Sighting after;
+    private final ClusterObservation before;
+    private final ClusterObservation after;
     private final Instant at;
     private final List<Event> events = new ArrayList<>();
 
-    private PictureChanges(Sighting before, Sighting after, Instant at) {
+    private PictureChanges(ClusterObservation before, ClusterObservation after, Instant at) {
         this.before = before;
         this.after = after;
         this.at = at;
     }
 
     /// @param before the previous picture; the first picture gives no events
-    static List<Event> of(Sighting before, Sighting after, Instant at) {
+    static List<Event> of(ClusterObservation before, ClusterObservation after, Instant at) {
         var comparison = new PictureChanges(before, after, at);
         comparison.reach();
         comparison.nodes();
@@ -89,7 +89,7 @@ final class PictureChanges {
         }
     }
 
-    private static String leader(Sighting sighting) {
+    private static String leader(ClusterObservation sighting) {
         return sighting.picture().part(PicturePart.NODES).values().stream()
                 .filter(node -> node.path("leader").asBoolean())
                 .map(node -> text(node, "name"))

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// A reader gets neither the repository, nor commands, nor what programs have said: all may contain credentials.
 ///
 /// @param pins false for Docker, which pins no volumes
-public record PinnedVolumes(boolean pins, List<Shown> volumes) {
+public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
     /// @param notice what its node waits for; a reader only learns that it is not ready
-    public record Shown(
+    public record VolumeSummary(
             String name,
             String stack,
             String node,
@@ -86,10 +86,10 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
         }
     }
 
-    static Shown shown(JsonObject volume, boolean isReader) {
+    static VolumeSummary shown(JsonObject volume, boolean isReader) {
         Map<String, String> labels = volume.strings("Labels");
         String notice = volume.text("Notice");
-        return new Shown(
+        return new VolumeSummary(
                 volume.text("Name"),
                 labels.getOrDefault("com.docker.stack.namespace", ""),
                 volume.text("NodeID"),

@@ -27,11 +27,11 @@ public final class ServiceDetails {
             List<JsonObject> tasks =
                     found(engine, RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service))));
             DownNodes down =
-                    DownNodes.of(Drawing.nodes(engine.list(Operation.NODE_LIST)).values());
+                    DownNodes.of(PictureJson.nodes(engine.list(Operation.NODE_LIST)).values());
             return tasks.stream()
                     .map(ListedTask::of)
                     .sorted(ListedTask.NEWEST_FIRST)
-                    .map(task -> Drawing.task(task, down))
+                    .map(task -> PictureJson.task(task, down))
                     .toList();
         }
     }

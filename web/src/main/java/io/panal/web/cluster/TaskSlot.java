@@ -49,7 +49,7 @@ record TaskSlot(List<ListedTask> tasks) {
     boolean isLooping(Instant now) {
         ListedTask head = head();
         boolean isStable =
-                head.is("running") && head.since().plus(Task.Pace.STABLE_RUN).isBefore(now);
+                head.is("running") && head.since().plus(Task.Timing.STABLE_RUN).isBefore(now);
         boolean isDone = head.is("complete") && head.json().text("DesiredState").equals("complete");
         return head.isDesired() && !isStable && !isDone && crashes() > 1;
     }
@@ -82,6 +82,6 @@ record TaskSlot(List<ListedTask> tasks) {
         String path = "Spec.RestartPolicy.Delay";
         Duration delay = task.json().has(path) ? Duration.ofNanos(task.json().number(path)) : DEFAULT_DELAY;
         return task.is("rejected")
-                || task.since().isBefore(task.createdAt().plus(delay).plus(Task.Pace.STABLE_RUN));
+                || task.since().isBefore(task.createdAt().plus(delay).plus(Task.Timing.STABLE_RUN));
     }
 }

@@ -13,8 +13,8 @@ final class Backends {
     private Backends() {}
 
     /// @param backend `{"template": "3-managers-2-workers"}` for ours; `imageid` for Killercoda's
-    /// @throws CourseProblem if none of our machines match
-    static String template(JsonNode backend) throws CourseProblem {
+    /// @throws InvalidCourseException if none of our machines match
+    static String template(JsonNode backend) throws InvalidCourseException {
         String template = backend.path("template").asString("");
         if (!template.isEmpty()) {
             return template;
@@ -26,7 +26,7 @@ final class Backends {
         if (WITH_DOCKER.matcher(image).matches()) {
             return ONE_MACHINE;
         }
-        throw new CourseProblem(
+        throw new InvalidCourseException(
                 "it needs \"%s\", which is not available. If it only needs Docker, add a \"template\" to its backend"
                         .formatted(image));
     }

@@ -28,26 +28,26 @@ record CourseFolder(Path root, Path folder) {
         try {
             Path file = folder.resolve(name);
             if (!Files.isRegularFile(file)) {
-                throw new CourseProblem("there is no file " + name);
+                throw new InvalidCourseException("there is no file " + name);
             }
             if (!file.toRealPath().startsWith(root)) {
-                throw new CourseProblem(name + " is outside the directory of the courses");
+                throw new InvalidCourseException(name + " is outside the directory of the courses");
             }
             return file;
         } catch (InvalidPathException invalid) {
-            throw new CourseProblem("\"%s\" is not a valid file name: %s".formatted(name, invalid.getReason()));
+            throw new InvalidCourseException("\"%s\" is not a valid file name: %s".formatted(name, invalid.getReason()));
         }
     }
 
     String text(String name) throws IOException {
         Path file = file(name);
         if (Files.size(file) > LONGEST_BYTES) {
-            throw new CourseProblem("%s is longer than %d bytes".formatted(name, LONGEST_BYTES));
+            throw new InvalidCourseException("%s is longer than %d bytes".formatted(name, LONGEST_BYTES));
         }
         try {
             return Files.readString(file);
         } catch (CharacterCodingException _) {
-            throw new CourseProblem(name + " is not written in UTF-8");
+            throw new InvalidCourseException(name + " is not written in UTF-8");
         }
     }
 

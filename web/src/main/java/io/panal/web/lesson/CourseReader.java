@@ -32,7 +32,7 @@ final class CourseReader {
         this.name = name;
     }
 
-    /// @throws CourseProblem if one of its files is invalid
+    /// @throws InvalidCourseException if one of its files is invalid
     static LessonCourse read(CourseFolder files, String name) throws IOException {
         return new CourseReader(files, name).read();
     }
@@ -40,7 +40,7 @@ final class CourseReader {
     private LessonCourse read() throws IOException {
         JsonNode index = index();
         LocalizedText title =
-                titled(index, "title").orElseThrow(() -> new CourseProblem("%s has no title".formatted(INDEX)));
+                titled(index, "title").orElseThrow(() -> new InvalidCourseException("%s has no title".formatted(INDEX)));
         LocalizedText description = titled(index, "description").orElse(LocalizedText.common(""));
         JsonNode details = index.path("details");
         List<Step> steps = new ArrayList<>();
@@ -72,12 +72,12 @@ final class CourseReader {
         try {
             JsonNode index = JSON.readTree(files.text(INDEX));
             if (!index.isObject()) {
-                throw new CourseProblem(INDEX + " is not an object");
+                throw new InvalidCourseException(INDEX + " is not an object");
             }
             return index;
         } catch (JacksonException invalid) {
             var place = invalid.getLocation();
-            throw new CourseProblem("%s is not JSON: %s (line %d)"
+            throw new InvalidCourseException("%s is not JSON: %s (line %d)"
                     .formatted(INDEX, invalid.getOriginalMessage(), place == null ? 0 : place.getLineNr()));
         }
     }
@@ -87,7 +87,7 @@ final class CourseReader {
     }
 
     private Step step(JsonNode step, String where, LocalizedText untitled) throws IOException {
-        String text = string(step, "text", where).orElseThrow(() -> new CourseProblem(where + " has no text"));
+        String text = string(step, "text", where).orElseThrow(() -> new InvalidCourseException(where + " has no text"));
         Optional<String> hint = string(step, "hint", where)
                 .or(() -> Optional.ofNullable(step.get("answer"))
                         .filter(JsonNode::isString)
@@ -116,15 +116,15 @@ final class CourseReader {
         String name = file.orElseThrow();
         try {
             return Optional.of(Script.parse(files.text(name)));
-        } catch (CourseProblem problem) {
+        } catch (InvalidCourseException problem) {
             String told = String.valueOf(problem.getMessage());
-            throw told.contains(name) ? problem : new CourseProblem("%s: %s".formatted(name, told));
+            throw told.contains(name) ? problem : new InvalidCourseException("%s: %s".formatted(name, told));
         }
     }
 
     /// A text from the index with its translations, which are beside it: `"titles": {"es": "..."}` beside
     /// `"title"`.
-    private static Optional<LocalizedText> titled(JsonNode node, String key) throws CourseProblem {
+    private static Optional<LocalizedText> titled(JsonNode node, String key) throws InvalidCourseException {
         Map<String, String> texts = new TreeMap<>();
         Optional<String> common = string(node, key, INDEX);
         common.ifPresent(text -> texts.put(LocalizedText.COMMON, text));
@@ -135,13 +135,13 @@ final class CourseReader {
     }
 
     /// @return empty if it is missing or blank
-    private static Optional<String> string(JsonNode node, String key, String where) throws CourseProblem {
+    private static Optional<String> string(JsonNode node, String key, String where) throws InvalidCourseException {
         JsonNode value = node.get(key);
         if (value == null || value.isNull()) {
             return Optional.empty();
         }
         if (!value.isString()) {
-            throw new CourseProblem("%s: %s is not a text".formatted(where, key));
+            throw new InvalidCourseException("%s: %s is not a text".formatted(where, key));
         }
         return Optional.of(value.stringValue()).filter(text -> !text.isBlank());
     }
@@ -151,7 +151,7 @@ final class CourseReader {
         for (Map.Entry<String, JsonNode> host : hosts.properties()) {
             Matcher number = HOST.matcher(host.getKey());
             if (!number.matches()) {
-                throw new CourseProblem(
+                throw new InvalidCourseException(
                         "details.assets: there is no \"%s\", hosts are host01, host02 ...".formatted(host.getKey()));
             }
             for (JsonNode asset : host.getValue()) {
@@ -164,11 +164,11 @@ final class CourseReader {
     private List<Asset> assets(JsonNode asset, int host) throws IOException {
         String where = "details.assets";
         String pattern = string(asset, "file", where)
-                .orElseThrow(() -> new CourseProblem(where + ": the file's name is missing"));
+                .orElseThrow(() -> new InvalidCourseException(where + ": the file's name is missing"));
         String target = string(asset, "target", where).orElse("/root");
         Map<String, Path> found = files.assets(pattern);
         if (found.isEmpty()) {
-            throw new CourseProblem("%s: there is no assets/%s".formatted(where, pattern));
+            throw new InvalidCourseException("%s: there is no assets/%s".formatted(where, pattern));
         }
         String mode = string(asset, "chmod", where).orElse("");
         return found.entrySet().stream()

@@ -27,12 +27,12 @@ public final class Courses {
 
     private final List<Path> roots;
 
-    /// @throws CourseProblem if one of them is not a directory
+    /// @throws InvalidCourseException if one of them is not a directory
     public Courses(List<Path> directories) throws IOException {
         List<Path> real = new ArrayList<>();
         for (Path directory : directories) {
             if (!Files.isDirectory(directory)) {
-                throw new CourseProblem("%s is not a directory of courses".formatted(directory));
+                throw new InvalidCourseException("%s is not a directory of courses".formatted(directory));
             }
             real.add(directory.toRealPath());
         }
@@ -42,27 +42,27 @@ public final class Courses {
     /// A course that was found.
     ///
     /// @param problem empty if the course is valid
-    public record Found(String name, Optional<LessonCourse> course, String problem) {}
+    public record CatalogEntry(String name, Optional<LessonCourse> course, String problem) {}
 
     /// All courses, in the order of `structure.json`, otherwise by name.
-    public List<Found> all() throws IOException {
-        List<Found> all = new ArrayList<>();
+    public List<CatalogEntry> all() throws IOException {
+        List<CatalogEntry> all = new ArrayList<>();
         for (Map.Entry<String, CourseFolder> each : folders().entrySet()) {
             all.add(read(each.getKey(), each.getValue()));
         }
         return all;
     }
 
-    private static Found read(String name, CourseFolder folder) throws IOException {
+    private static CatalogEntry read(String name, CourseFolder folder) throws IOException {
         try {
-            return new Found(name, Optional.of(CourseReader.read(folder, name)), "");
-        } catch (CourseProblem problem) {
-            return new Found(name, Optional.empty(), String.valueOf(problem.getMessage()));
+            return new CatalogEntry(name, Optional.of(CourseReader.read(folder, name)), "");
+        } catch (InvalidCourseException problem) {
+            return new CatalogEntry(name, Optional.empty(), String.valueOf(problem.getMessage()));
         }
     }
 
     /// @return empty if there is none with this name
-    /// @throws CourseProblem if it is invalid
+    /// @throws InvalidCourseException if it is invalid
     public Optional<LessonCourse> course(String name) throws IOException {
         CourseFolder folder = folders().get(name);
         return folder == null ? Optional.empty() : Optional.of(CourseReader.read(folder, name));
@@ -80,7 +80,7 @@ public final class Courses {
         }
         try {
             return Optional.of(new CourseFolder(folder.root(), folder.root()).file(place));
-        } catch (CourseProblem _) {
+        } catch (InvalidCourseException _) {
             return Optional.empty();
         }
     }

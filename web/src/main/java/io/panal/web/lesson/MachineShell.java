@@ -11,7 +11,7 @@ public interface MachineShell {
     /// Runs a script with bash, as root in `/root`, and waits for its end. It is killed after five minutes.
     ///
     /// @throws IOException if the machine is not running
-    Ran run(String machine, String script) throws IOException;
+    ScriptResult run(String machine, String script) throws IOException;
 
     /// Causes or undoes a fault, and waits until this is done.
     ///
@@ -21,5 +21,5 @@ public interface MachineShell {
     /// A script's result.
     ///
     /// @param output both output streams
-    record Ran(int status, String output) {}
+    record ScriptResult(int status, String output) {}
 }

@@ -30,7 +30,7 @@ public record Script(List<Part> parts) {
         record Fault(String machine, String kind, boolean isMended) implements Part {}
     }
 
-    static Script parse(String text) throws CourseProblem {
+    static Script parse(String text) throws InvalidCourseException {
         List<Part> parts = new ArrayList<>();
         StringBuilder commands = new StringBuilder();
         String machine = "";
@@ -45,7 +45,7 @@ public record Script(List<Part> parts) {
                     machine = order.group(1);
                 }
             } else if (line.startsWith("#panal:")) {
-                throw new CourseProblem(
+                throw new InvalidCourseException(
                         "unknown instruction \"%s\": use on MACHINE, fault KIND MACHINE or mend KIND MACHINE"
                                 .formatted(line.strip()));
             } else {

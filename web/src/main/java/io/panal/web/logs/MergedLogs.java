@@ -94,7 +94,7 @@ public final class MergedLogs {
         try {
             try (var engine = new EngineClient(() -> new HttpConnection(manager), "");
                     InputStream log = engine.stream(path)) {
-                LogPieces.read(log, messages::put);
+                LogStreamParser.read(log, messages::put);
                 // A daemon that stops ends the log of a service in good order.
                 if (follows && path.operation() == Operation.SERVICE_LOGS) {
                     messages.put(new LogMessage.Broken("the manager has ended the log"));

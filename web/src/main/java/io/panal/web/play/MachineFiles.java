@@ -83,7 +83,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         String draft = "%s.%s.part".formatted(path, UUID.randomUUID());
         boolean isWritten = false;
         try {
-            require(path, run(BEGIN, new Bounded(content), path, draft));
+            require(path, run(BEGIN, new SizeLimitedInput(content), path, draft));
             // Only now, because the machine cannot distinguish an interrupted upload from a complete one.
             require(path, run("mv -T -- \"$2\" \"$1\"", nothing(), path, draft));
             isWritten = true;
@@ -127,10 +127,10 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
     }
 
     /// Throws an exception if a file without a known length becomes too large.
-    private static final class Bounded extends FilterInputStream {
+    private static final class SizeLimitedInput extends FilterInputStream {
         private long left = MOST_BYTES;
 
-        Bounded(InputStream in) {
+        SizeLimitedInput(InputStream in) {
             super(in);
         }
 

@@ -20,7 +20,7 @@ public record MachineShell(EntryCommands commands) {
     private static final int MOST_BYTES = 1 << 20;
     private static final List<String> ENVIRONMENT = List.of("HOME=/root", "TERM=dumb");
 
-    /// How to enter a machine, see [Machines#entry].
+    /// How to enter a machine, see `Machines.entry`.
     @FunctionalInterface
     public interface EntryCommands {
         List<String> entry(MachineName name, boolean terminal, List<String> environment) throws IOException;

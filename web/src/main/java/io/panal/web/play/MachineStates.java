@@ -4,8 +4,8 @@ import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
-import io.panal.web.play.Observer.NodeRole;
-import io.panal.web.play.Observer.Observed;
+import io.panal.web.play.SwarmObserver.NodeRole;
+import io.panal.web.play.SwarmObserver.Observation;
 import io.panal.web.play.SessionView.Load;
 import io.panal.web.play.SessionView.MachineView;
 import java.io.IOException;
@@ -24,7 +24,7 @@ final class MachineStates {
 
     private final Machines machines;
     private final Supplier<SessionRecord> record;
-    private final Map<String, Meter> meters = new ConcurrentHashMap<>();
+    private final Map<String, CpuUsageMeter> meters = new ConcurrentHashMap<>();
 
     /// @param record the session's current record
     MachineStates(Machines machines, Supplier<SessionRecord> record) {
@@ -66,7 +66,7 @@ final class MachineStates {
     }
 
     /// @param seen the engines' last answers
-    List<MachineView> views(Observed seen) throws IOException {
+    List<MachineView> views(Observation seen) throws IOException {
         var views = new ArrayList<MachineView>();
         for (MachineName name : machines.names()) {
             NodeRole observed = seen.roles().getOrDefault(name.text(), NodeRole.NONE);
@@ -102,7 +102,7 @@ final class MachineStates {
             try {
                 loads.put(
                         name.text(),
-                        meters.computeIfAbsent(name.text(), _ -> new Meter()).read(machines.usage(name)));
+                        meters.computeIfAbsent(name.text(), _ -> new CpuUsageMeter()).read(machines.usage(name)));
             } catch (IOException stopped) {
                 meters.remove(name.text());
             }

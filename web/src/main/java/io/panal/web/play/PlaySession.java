@@ -4,14 +4,14 @@ import io.panal.client.engine.DaemonAddress;
 import io.panal.client.json.JsonObject;
 import io.panal.core.access.Operation;
 import io.panal.http.HttpRefusal;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.Interrupts;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
 import io.panal.machines.model.MachineSubnet;
-import io.panal.web.play.Observer.NodeRole;
+import io.panal.web.play.SwarmObserver.NodeRole;
 import io.panal.web.play.SessionView.Load;
 import io.panal.web.terminal.SessionTerminals;
 import java.io.IOException;
@@ -36,13 +36,13 @@ public final class PlaySession {
 
     private final SessionStore sessions;
     private final Machines machines;
-    private final Allowance allowance;
+    private final SessionLimits allowance;
     private final Consumer<MachineSubnet> networks;
-    private final Observer observer;
-    private final Engines engines;
+    private final SwarmObserver observer;
+    private final MachineEngines engines;
     private final SessionTerminals terminals = new SessionTerminals();
     private final MachineStates states;
-    private final Work work = new Work();
+    private final SessionOperationRunner work = new SessionOperationRunner();
     private final ReentrantLock closing = new ReentrantLock();
     private volatile SessionRecord record;
 
@@ -51,15 +51,15 @@ public final class PlaySession {
             SessionStore sessions,
             SessionRecord record,
             Machines machines,
-            Allowance allowance,
+            SessionLimits allowance,
             Consumer<MachineSubnet> networks) {
         this.networks = networks;
         this.sessions = sessions;
         this.record = record;
         this.machines = machines;
         this.allowance = allowance;
-        this.engines = new Engines(machines);
-        this.observer = new Observer(engines);
+        this.engines = new MachineEngines(machines);
+        this.observer = new SwarmObserver(engines);
         this.states = new MachineStates(machines, this::record);
     }
 
@@ -75,7 +75,7 @@ public final class PlaySession {
         return terminals;
     }
 
-    public Engines engines() {
+    public MachineEngines engines() {
         return engines;
     }
 
@@ -106,22 +106,22 @@ public final class PlaySession {
     }
 
     /// The machine and container of a task.
-    public record Place(MachineName machine, String container) {}
+    public record TaskLocation(MachineName machine, String container) {}
 
     /// @throws HttpRefusal 409 if the task has no running container
-    public Place task(String id) throws IOException {
+    public TaskLocation task(String id) throws IOException {
         if (!id.matches("[a-z0-9]{1,25}")) {
             throw new HttpRefusal(400, "\"%s\" is not a task's id".formatted(id));
         }
         JsonObject task =
-                engines.ask(manager(), Engines.SHORT_TIMEOUT, engine -> engine.get(Operation.TASK_INSPECT, id));
+                engines.ask(manager(), MachineEngines.SHORT_TIMEOUT, engine -> engine.get(Operation.TASK_INSPECT, id));
         String container = task.text("Status.ContainerStatus.ContainerID");
         if (container.isEmpty() || !task.text("Status.State").equals("running")) {
             throw new HttpRefusal(409, "the task is not running: it is " + task.text("Status.State"));
         }
         JsonObject node = engines.ask(
-                manager(), Engines.SHORT_TIMEOUT, engine -> engine.get(Operation.NODE_INSPECT, task.text("NodeID")));
-        return new Place(machine(node.text("Description.Hostname")), container);
+                manager(), MachineEngines.SHORT_TIMEOUT, engine -> engine.get(Operation.NODE_INSPECT, task.text("NodeID")));
+        return new TaskLocation(machine(node.text("Description.Hostname")), container);
     }
 
     public String address(MachineName name) throws IOException {
@@ -264,9 +264,9 @@ public final class PlaySession {
     /// Replaces all machines by those of a template, in a separate thread.
     ///
     /// @param then work to do in the new machines
-    public void renew(SessionTemplate template, Errand then) throws IOException {
+    public void renew(SessionTemplate template, BackgroundOperation then) throws IOException {
         SessionTemplate requested = template.checked(allowance.machines());
-        Errand renewal = () -> {
+        BackgroundOperation renewal = () -> {
             replace(requested);
             then.run();
         };
@@ -279,7 +279,7 @@ public final class PlaySession {
         claiming(requested.machines().size(), () -> form(requested));
     }
 
-    private static void claiming(int machines, Errand errand) throws IOException {
+    private static void claiming(int machines, BackgroundOperation errand) throws IOException {
         HostMemory.claim(machines);
         try {
             errand.run();
@@ -308,7 +308,7 @@ public final class PlaySession {
                 .orElseThrow();
     }
 
-    private void make(int count, Errand errand, Errand again) throws IOException {
+    private void make(int count, BackgroundOperation errand, BackgroundOperation again) throws IOException {
         HostMemory.claim(count);
         try {
             work.begin(
@@ -331,9 +331,9 @@ public final class PlaySession {
         return SessionStore.subnet(record.number());
     }
 
-    private Formation formation() throws MachineFailure {
+    private SessionProvisioner formation() throws MachineFailure {
         MachineSubnet subnet = subnet();
-        return new Formation(machines, subnet, allowance, new Formation.Witness() {
+        return new SessionProvisioner(machines, subnet, allowance, new SessionProvisioner.ProgressListener() {
             @Override
             public void note(SessionStep step) {
                 work.tell(step);
@@ -369,7 +369,7 @@ public final class PlaySession {
             try {
                 Optional<MachineName> manager = manager(others);
                 if (manager.isPresent()) {
-                    new Enrolment(engines).dismiss(manager.orElseThrow(), machine);
+                    new SwarmEnrollment(engines).dismiss(manager.orElseThrow(), machine);
                 }
             } catch (IOException unseen) {
                 LOG.log(
@@ -418,7 +418,7 @@ public final class PlaySession {
 
     /// Switches all machines off or on, in a separate thread.
     public void power(boolean on) throws IOException {
-        Errand switching = () -> {
+        BackgroundOperation switching = () -> {
             for (MachineName name : on ? machines.names() : machines.names().reversed()) {
                 work.tell((on ? SessionStep.Kind.START : SessionStep.Kind.STOP).of(name.text(), ""));
                 MachineState state = machines.state(name);
@@ -477,13 +477,13 @@ public final class PlaySession {
             members.add(SessionTemplate.Member.plain(machine.text(), observed.role()));
         }
         return observer.manager().isPresent()
-                ? new Inventory(engines, observer.manager().orElseThrow()).template(name, title, members)
+                ? new TemplateExporter(engines, observer.manager().orElseThrow()).template(name, title, members)
                 : new SessionTemplate(name, title, members, List.of(), List.of(), Map.of(), List.of());
     }
 
     /// Removes all machines and the record. Work in progress fails without them, and this waits for its end.
     void close() throws IOException {
-        try (var _ = Held.lock(closing)) {
+        try (var _ = HeldLock.lock(closing)) {
             if (sessions.isThere(record)) {
                 closeOnce();
             }
@@ -519,7 +519,7 @@ public final class PlaySession {
     }
 
     /// Other processes may stop or remove a machine at the same time.
-    private void unlessGone(MachineName name, Errand errand) throws IOException {
+    private void unlessGone(MachineName name, BackgroundOperation errand) throws IOException {
         try {
             errand.run();
         } catch (MachineFailure failed) {

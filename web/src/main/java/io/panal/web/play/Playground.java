@@ -41,14 +41,14 @@ public final class Playground {
     private final Path home;
     private final SessionStore sessions;
     private final Templates templates;
-    private final Allowance allowance;
+    private final SessionLimits allowance;
     private final InstantSource clock;
     private final Map<String, PlaySession> open = new TreeMap<>();
     private volatile Consumer<MachineSubnet> networks = _ -> {};
 
     /// @param directory the directory for its sessions and templates
     /// @param home      the program's directory, which machines run
-    public Playground(Path directory, Path home, Allowance allowance, InstantSource clock) {
+    public Playground(Path directory, Path home, SessionLimits allowance, InstantSource clock) {
         this.directory = directory;
         this.home = home;
         this.sessions = new SessionStore(directory.resolve("sessions"));
@@ -63,7 +63,7 @@ public final class Playground {
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    public Allowance allowance() {
+    public SessionLimits allowance() {
         return allowance;
     }
 
@@ -73,7 +73,7 @@ public final class Playground {
 
     /// Provides images to all sessions, existing and future ones. Those that other processes create need
     /// another call.
-    public void provide(Mirror mirror) throws IOException {
+    public void provide(RegistryMirror mirror) throws IOException {
         networks = mirror::serve;
         for (PlaySession session : all()) {
             mirror.serve(session.subnet());

@@ -4,7 +4,7 @@ import io.panal.http.HttpRefusal;
 import io.panal.machines.model.Address;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineSubnet;
-import io.panal.machines.store.Exclusive;
+import io.panal.machines.store.ExclusiveFileLock;
 import io.panal.machines.store.MachineStorage;
 import io.panal.web.http.JsonRecords;
 import java.io.IOException;
@@ -102,7 +102,7 @@ public final class SessionStore {
     SessionRecord add(String name, Optional<Student> student, Instant now, Instant end) throws IOException {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        return Exclusive.hold(directory.resolve("lock"), _ -> {
+        return ExclusiveFileLock.hold(directory.resolve("lock"), _ -> {
             int number = IntStream.rangeClosed(1, MOST)
                     .filter(each -> !isTaken(each) && isFree(each))
                     .findFirst()

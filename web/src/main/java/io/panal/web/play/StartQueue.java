@@ -30,7 +30,7 @@ final class StartQueue {
     ///
     /// @param waiting gets the position among those who wait, from 1
     /// @throws IOException also if the work is no longer wanted before its turn
-    void run(Errand work, IntConsumer waiting, BooleanSupplier isNeeded) throws IOException {
+    void run(BackgroundOperation work, IntConsumer waiting, BooleanSupplier isNeeded) throws IOException {
         Object ticket = new Object();
         try {
             await(ticket, waiting, isNeeded);

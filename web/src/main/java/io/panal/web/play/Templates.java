@@ -41,20 +41,20 @@ public final class Templates {
     /// A template in the list.
     ///
     /// @param isCustom whether it is a file that can be removed
-    public record Listed(SessionTemplate template, boolean isCustom) {}
+    public record Entry(SessionTemplate template, boolean isCustom) {}
 
     /// All templates, in the order of their display.
-    public List<Listed> all() throws IOException {
-        var all = new ArrayList<Listed>();
+    public List<Entry> all() throws IOException {
+        var all = new ArrayList<Entry>();
         for (String name : BUILT_IN) {
-            all.add(new Listed(builtIn(name), false));
+            all.add(new Entry(builtIn(name), false));
         }
         if (Files.isDirectory(directory)) {
             for (Path file : Directories.list(directory).stream()
                     .filter(each -> each.toString().endsWith(".yaml"))
                     .sorted()
                     .toList()) {
-                custom(file).ifPresent(template -> all.add(new Listed(template, true)));
+                custom(file).ifPresent(template -> all.add(new Entry(template, true)));
             }
         }
         return all;
@@ -87,7 +87,7 @@ public final class Templates {
 
     private Optional<SessionTemplate> find(String name) throws IOException {
         return all().stream()
-                .map(Listed::template)
+                .map(Entry::template)
                 .filter(each -> each.name().equals(name))
                 .findFirst();
     }

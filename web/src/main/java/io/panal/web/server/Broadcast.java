@@ -39,12 +39,12 @@ public final class Broadcast {
 
     /// The first messages for a browser. They are created after it is registered for all later ones, so it misses
     /// nothing.
-    public interface Beginning {
+    public interface InitialMessages {
         List<String> messages() throws IOException;
     }
 
     /// Serves one browser until it disconnects, including the cluster's messages.
-    public void serve(WebSocket socket, Beginning beginning, ClusterWatch cluster) throws IOException {
+    public void serve(WebSocket socket, InitialMessages beginning, ClusterWatch cluster) throws IOException {
         var waiting = new LinkedBlockingQueue<String>(MOST_WAITING);
         listeners.add(waiting);
         Runnable end = cluster.subscribe(message -> offer(waiting, message.toString()));
@@ -60,7 +60,7 @@ public final class Broadcast {
         }
     }
 
-    private void pass(WebSocket socket, BlockingQueue<String> waiting, Beginning beginning) {
+    private void pass(WebSocket socket, BlockingQueue<String> waiting, InitialMessages beginning) {
         try (socket) {
             for (String message : beginning.messages()) {
                 socket.send(message);

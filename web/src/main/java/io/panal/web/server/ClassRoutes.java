@@ -17,23 +17,23 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// Calls by which a teacher addresses all sessions.
-record ClassRoutes(Gate gate) implements RouteGroup {
+record ClassRoutes(SessionAccess gate) implements RouteGroup {
     @Override
     public void add(Router router) {
         router.on("POST", "/api/class/message", this::tell).on("POST", "/api/class/exec", this::execute);
         router.on("GET", "/api/class", this::show).on("PUT", "/api/class", this::lock);
     }
 
-    private record Door(boolean locked) {}
+    private record LockState(boolean locked) {}
 
     private void show(Call call) throws IOException {
         gate.requireTeacher(call);
-        JsonRecords.respond(call.exchange(), 200, new Door(gate.admission().isLocked()));
+        JsonRecords.respond(call.exchange(), 200, new LockState(gate.admission().isLocked()));
     }
 
     private void lock(Call call) throws IOException {
         gate.requireTeacher(call);
-        gate.admission().lock(JsonRecords.read(call.exchange(), Door.class).locked());
+        gate.admission().lock(JsonRecords.read(call.exchange(), LockState.class).locked());
         show(call);
     }
 
@@ -52,14 +52,14 @@ record ClassRoutes(Gate gate) implements RouteGroup {
         call.exchange().respondEmpty(204);
     }
 
-    private record Order(Optional<String> command) {}
+    private record ExecRequest(Optional<String> command) {}
 
     /// @param machine the machine in which it ran; empty if none of the session's machines is running
     private record Result(String key, String name, String machine, int status, String output, String errors) {}
 
     private void execute(Call call) throws IOException {
         gate.requireTeacher(call);
-        String command = JsonRecords.read(call.exchange(), Order.class)
+        String command = JsonRecords.read(call.exchange(), ExecRequest.class)
                 .command()
                 .filter(each -> !each.isBlank())
                 .orElseThrow(() -> new HttpRefusal(400, "\"command\" must be a line for the shell"));

@@ -9,7 +9,7 @@ import io.panal.web.play.PlaySession;
 import java.io.IOException;
 
 /// Calls to the engines of a session's machines, and of its dashboard.
-record ClusterRoutes(Gate gate) implements RouteGroup, ClusterAccess {
+record ClusterRoutes(SessionAccess gate) implements RouteGroup, ClusterAccess {
     private static final String SESSION = "/api/sessions/{key}";
 
     @Override

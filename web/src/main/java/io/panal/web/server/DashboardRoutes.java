@@ -12,8 +12,8 @@ import io.panal.http.Router;
 import io.panal.web.cluster.EngineProxy;
 import io.panal.web.cluster.PinnedVolumes;
 import io.panal.web.cluster.ServiceDetails;
-import io.panal.web.cluster.ShownProblems;
-import io.panal.web.cluster.ShownRoutes;
+import io.panal.web.cluster.ProblemsResponse;
+import io.panal.web.cluster.RoutesResponse;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.logs.MergedLogs;
 import java.io.IOException;
@@ -55,11 +55,11 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
     }
 
     private void routes(Call call) throws IOException {
-        JsonRecords.respond(call.exchange(), 200, ShownRoutes.read(access.manager(call), Instant.now()));
+        JsonRecords.respond(call.exchange(), 200, RoutesResponse.read(access.manager(call), Instant.now()));
     }
 
     private void problems(Call call) throws IOException {
-        JsonRecords.respond(call.exchange(), 200, ShownProblems.read(access.manager(call), access.isReader(call)));
+        JsonRecords.respond(call.exchange(), 200, ProblemsResponse.read(access.manager(call), access.isReader(call)));
     }
 
     /// Responds with the leader's decisions of the last week. Docker and earlier releases have none. A reader

@@ -12,9 +12,9 @@ import io.panal.http.Tls;
 import io.panal.http.WebSocket;
 import io.panal.web.cluster.ClusterWatch;
 import io.panal.web.cluster.DockerClient;
-import io.panal.web.cluster.Managers;
-import io.panal.web.cluster.TaskPlace;
-import io.panal.web.http.Guard;
+import io.panal.web.cluster.ManagerSelector;
+import io.panal.web.cluster.TaskContainerAddress;
+import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.http.PageFiles;
 import io.panal.web.http.VisitorRole;
@@ -31,17 +31,17 @@ import java.util.Optional;
 public final class DashboardServer implements Closeable {
     private static final List<String> SHELL = List.of("sh", "-c", "exec $(command -v bash || command -v sh)");
 
-    private final Guard guard;
+    private final RequestAuthenticator guard;
     private final PageFiles pages;
     private final Cluster cluster;
-    private final Managers managers;
+    private final ManagerSelector managers;
     private final ClusterWatch watch;
     private final ClusterAccess access = new Access();
     private final SessionTerminals terminals = new SessionTerminals();
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
-    private final HttpServer server = new HttpServer(this::respond, ClientLimits.standard(), Guard.HEADERS);
+    private final HttpServer server = new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.HEADERS);
 
     /// The cluster to show.
     ///
@@ -53,11 +53,11 @@ public final class DashboardServer implements Closeable {
         }
     }
 
-    public DashboardServer(Cluster cluster, Guard guard, PageFiles pages) {
+    public DashboardServer(Cluster cluster, RequestAuthenticator guard, PageFiles pages) {
         this.cluster = cluster;
         this.guard = guard;
         this.pages = pages;
-        this.managers = new Managers(cluster::managers);
+        this.managers = new ManagerSelector(cluster::managers);
         this.watch = new ClusterWatch(managers);
         router.on("GET", "/api/cluster", this::about)
                 .on("GET", "/api/cluster/rights", this::rights)
@@ -131,7 +131,7 @@ public final class DashboardServer implements Closeable {
 
     private void terminal(Call call) throws IOException {
         access.requireRights(call);
-        TaskPlace place = TaskPlace.of(managers.answering(), call.name("task"));
+        TaskContainerAddress place = TaskContainerAddress.of(managers.answering(), call.name("task"));
         var words = new ArrayList<>(List.of("exec", "--interactive", "--tty", place.container()));
         words.addAll(SHELL);
         MachineRoutes.serve(

@@ -11,7 +11,7 @@ import java.io.OutputStream;
 
 /// Reads and writes files of machines. Programs in the machine do the work, so no path can lead to the host's
 /// files.
-record FileRoutes(Gate gate) implements RouteGroup {
+record FileRoutes(SessionAccess gate) implements RouteGroup {
     private static final String FILES = "/api/sessions/{key}/machines/{name}/files";
 
     @Override

@@ -22,12 +22,12 @@ public record LessonMachines(PlaySession session) implements MachineShell {
     }
 
     @Override
-    public Ran run(String machine, String script) throws IOException {
+    public ScriptResult run(String machine, String script) throws IOException {
         MachineName name = session.machine(machine);
         List<String> command =
                 List.of("timeout", "--kill-after=5", LONGEST_SECONDS, "/bin/bash", "-c", JOINED, "lesson", script);
         CommandResult execution = session.shell().run(name, command, InputStream.nullInputStream());
-        return new Ran(execution.status(), execution.output());
+        return new ScriptResult(execution.status(), execution.output());
     }
 
     @Override

@@ -4,12 +4,12 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.web.http.JsonRecords;
-import io.panal.web.lesson.CourseProblem;
+import io.panal.web.lesson.InvalidCourseException;
 import io.panal.web.lesson.Courses;
 import io.panal.web.lesson.LessonCourse;
 import io.panal.web.lesson.LocalizedText;
-import io.panal.web.lesson.Tutor;
-import io.panal.web.lesson.Tutor.Verdict;
+import io.panal.web.lesson.CourseRunner;
+import io.panal.web.lesson.CourseRunner.Verdict;
 import io.panal.web.play.LessonProgress;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.SessionStep;
@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Calls for lessons: their texts, and a session's way through them.
-record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
+record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
     private static final String LESSON = "/api/sessions/{key}/lesson";
     private static final Map<String, String> PICTURES = Map.of(
             "png", "image/png",
@@ -44,16 +44,16 @@ record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
                 .on("POST", LESSON + "/reset", this::reset);
     }
 
-    private record Listed(
+    private record LessonSummary(
             String name,
             Map<String, String> title,
             Map<String, String> description,
             String template,
             int steps,
             String problem) {
-        static Listed of(Courses.Found found) {
+        static LessonSummary of(Courses.CatalogEntry found) {
             Map<String, String> named = Map.of("en", found.name());
-            return new Listed(
+            return new LessonSummary(
                     found.name(),
                     found.course()
                             .map(LessonCourse::title)
@@ -71,14 +71,14 @@ record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
 
     private void list(Call call) throws IOException {
         JsonRecords.respond(
-                call.exchange(), 200, courses.all().stream().map(Listed::of).toList());
+                call.exchange(), 200, courses.all().stream().map(LessonSummary::of).toList());
     }
 
-    private record Told(String name, String title, String language, List<ToldStep> steps) {}
+    private record LessonResponse(String name, String title, String language, List<StepResponse> steps) {}
 
-    private record ToldStep(String title, String text, String folder, boolean verifies, String hint) {
-        static ToldStep of(LessonCourse.Step step, String language) {
-            return new ToldStep(
+    private record StepResponse(String title, String text, String folder, boolean verifies, String hint) {
+        static StepResponse of(LessonCourse.Step step, String language) {
+            return new StepResponse(
                     step.title().in(language),
                     step.text().in(language),
                     step.folder(),
@@ -91,10 +91,10 @@ record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
         LessonCourse course = course(call.name("name"));
         String asked = call.query().text("language");
         String language = asked.isEmpty() ? "en" : asked;
-        List<ToldStep> steps =
-                course.steps().stream().map(step -> ToldStep.of(step, language)).toList();
+        List<StepResponse> steps =
+                course.steps().stream().map(step -> StepResponse.of(step, language)).toList();
         JsonRecords.respond(
-                call.exchange(), 200, new Told(course.name(), course.title().in(language), language, steps));
+                call.exchange(), 200, new LessonResponse(course.name(), course.title().in(language), language, steps));
     }
 
     private void picture(Call call) throws IOException {
@@ -117,16 +117,16 @@ record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
         try {
             return courses.course(name)
                     .orElseThrow(() -> new HttpRefusal(404, "there is no lesson \"%s\"".formatted(name)));
-        } catch (CourseProblem problem) {
+        } catch (InvalidCourseException problem) {
             throw new HttpRefusal(409, "the lesson \"%s\" is invalid: %s".formatted(name, problem.getMessage()));
         }
     }
 
-    private record Turn(Optional<String> name, int step) {}
+    private record SelectStepRequest(Optional<String> name, int step) {}
 
     /// Shows a step, and begins it if it is new to these machines.
     private void turn(Call call) throws IOException {
-        Turn requested = JsonRecords.read(call.exchange(), Turn.class);
+        SelectStepRequest requested = JsonRecords.read(call.exchange(), SelectStepRequest.class);
         PlaySession session = gate.session(call);
         LessonCourse course = course(
                 requested.name().orElseThrow(() -> new HttpRefusal(400, "\"name\" is missing: the lesson's name")));
@@ -134,13 +134,13 @@ record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
         boolean isFirst = begun(session, course).isEmpty();
         Optional<String> shown = Optional.empty();
         if (session.turnTo(course.name(), requested.step())) {
-            Tutor tutor = new Tutor(course, new LessonMachines(session));
+            CourseRunner tutor = new CourseRunner(course, new LessonMachines(session));
             try {
                 if (isFirst) {
                     tutor.equip();
                 }
                 shown = tutor.begin(requested.step());
-            } catch (CourseProblem problem) {
+            } catch (InvalidCourseException problem) {
                 throw new HttpRefusal(409, String.valueOf(problem.getMessage()));
             }
         }
@@ -174,9 +174,9 @@ record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
         requireStep(course, progress.step());
         Verdict verdict;
         try {
-            verdict = new Tutor(course, new LessonMachines(session))
+            verdict = new CourseRunner(course, new LessonMachines(session))
                     .verify(progress.step(), call.query().text("language"));
-        } catch (CourseProblem problem) {
+        } catch (InvalidCourseException problem) {
             throw new HttpRefusal(409, String.valueOf(problem.getMessage()));
         }
         var check = new LessonProgress.Check(progress.step(), verdict.passed(), verdict.message(), Instant.now());
@@ -185,15 +185,15 @@ record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, verdict);
     }
 
-    private record Reset(int step) {}
+    private record ResetRequest(int step) {}
 
     /// Creates the machines again, in the state in which a step begins.
     private void reset(Call call) throws IOException {
-        int step = JsonRecords.read(call.exchange(), Reset.class).step();
+        int step = JsonRecords.read(call.exchange(), ResetRequest.class).step();
         PlaySession session = gate.session(call);
         LessonCourse course = course(progress(session).name());
         requireStep(course, step);
-        Tutor tutor = new Tutor(course, new LessonMachines(session));
+        CourseRunner tutor = new CourseRunner(course, new LessonMachines(session));
         if (!tutor.canBringTo(step)) {
             throw new HttpRefusal(409, "this course has no solutions for its steps: start again with the first step");
         }

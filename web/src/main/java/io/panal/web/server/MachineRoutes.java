@@ -21,7 +21,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
 /// Calls for a session's machines: creating, removing, faults, and shells.
-record MachineRoutes(Gate gate, Forwarder forwarder) implements RouteGroup {
+record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) implements RouteGroup {
     private static final String MACHINES = "/api/sessions/{key}/machines";
     private static final String MACHINE = MACHINES + "/{name}";
     /// Bash if the host has it, as for root's login shell.
@@ -40,10 +40,10 @@ record MachineRoutes(Gate gate, Forwarder forwarder) implements RouteGroup {
                 .on("GET", "/api/sessions/{key}/tasks/{task}/terminals/{id}", this::taskTerminal);
     }
 
-    private record Request(Optional<String> name, Optional<String> role) {}
+    private record CreateRequest(Optional<String> name, Optional<String> role) {}
 
     private void create(Call call) throws IOException {
-        Request request = JsonRecords.read(call.exchange(), Request.class);
+        CreateRequest request = JsonRecords.read(call.exchange(), CreateRequest.class);
         PlaySession session = gate.session(call);
         String name = session.add(request.name().orElse(""), request.role().orElse(""));
         gate.changed(session);
@@ -58,10 +58,10 @@ record MachineRoutes(Gate gate, Forwarder forwarder) implements RouteGroup {
         call.exchange().respondEmpty(204);
     }
 
-    private record Line(JsonNode command) {}
+    private record ExecRequest(JsonNode command) {}
 
     private void execute(Call call) throws IOException {
-        JsonNode command = JsonRecords.read(call.exchange(), Line.class).command();
+        JsonNode command = JsonRecords.read(call.exchange(), ExecRequest.class).command();
         PlaySession session = gate.session(call);
         MachineName machine = session.machine(call.name("name"));
         if (command != null && command.isString()) {
@@ -77,10 +77,10 @@ record MachineRoutes(Gate gate, Forwarder forwarder) implements RouteGroup {
         }
     }
 
-    private record Fault(String kind, Optional<Integer> value) {}
+    private record FaultRequest(String kind, Optional<Integer> value) {}
 
     private void bring(Call call) throws IOException {
-        Fault requested = JsonRecords.read(call.exchange(), Fault.class);
+        FaultRequest requested = JsonRecords.read(call.exchange(), FaultRequest.class);
         PlaySession session = gate.session(call);
         session.bring(
                 call.name("name"),
@@ -111,7 +111,7 @@ record MachineRoutes(Gate gate, Forwarder forwarder) implements RouteGroup {
         String address = session.address(session.machine(call.name("name")));
         int port = port(call.name("port"));
         String host = call.exchange().header("Host").orElse("localhost").replaceFirst(":\\d+$", "");
-        var target = new Forwarder.Target(session.key(), new InetSocketAddress(address, port));
+        var target = new MachinePortForwarder.Target(session.key(), new InetSocketAddress(address, port));
         String url = gate.isLocal(call) && !forwarder.hasRange()
                 ? "http://%s:%d/".formatted(address, port)
                 : forwarder.open(host, target, holder(session));
@@ -138,7 +138,7 @@ record MachineRoutes(Gate gate, Forwarder forwarder) implements RouteGroup {
 
     private void taskTerminal(Call call) throws IOException {
         PlaySession session = gate.session(call);
-        PlaySession.Place place = session.task(call.name("task"));
+        PlaySession.TaskLocation place = session.task(call.name("task"));
         var shell = "exec $(command -v bash || command -v sh)";
         serve(call, session, place.machine(), List.of("docker", "exec", "-it", place.container(), "sh", "-c", shell));
     }

@@ -6,7 +6,7 @@ import io.panal.http.HttpRefusal;
 import io.panal.http.HttpServer;
 import io.panal.http.Router;
 import io.panal.http.Tls;
-import io.panal.web.http.Guard;
+import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.PageFiles;
 import io.panal.web.lesson.Courses;
 import io.panal.web.play.PlaySession;
@@ -26,23 +26,23 @@ public final class PlayServer implements Closeable {
     private static final Logger LOG = System.getLogger(PlayServer.class.getName());
     private static final Duration EXPIRY_PERIOD = Duration.ofSeconds(10);
 
-    private final Guard guard;
+    private final RequestAuthenticator guard;
     private final PageFiles pages;
     private final Playground playground;
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
-    private final HttpServer server = new HttpServer(this::respond, ClientLimits.standard(), Guard.HEADERS);
-    private final Forwarder forwarder;
-    private final Gate gate;
+    private final HttpServer server = new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.HEADERS);
+    private final MachinePortForwarder forwarder;
+    private final SessionAccess gate;
     private final Thread expiry;
     private int port;
 
-    private PlayServer(Guard guard, PageFiles pages, Playground playground, Forwarder forwarder) {
+    private PlayServer(RequestAuthenticator guard, PageFiles pages, Playground playground, MachinePortForwarder forwarder) {
         this.guard = guard;
         this.pages = pages;
         this.playground = playground;
-        this.gate = new Gate(guard, playground);
+        this.gate = new SessionAccess(guard, playground);
         this.forwarder = forwarder;
         this.expiry = Thread.ofVirtual().name("expiry").unstarted(this::closeExpired);
     }
@@ -52,17 +52,17 @@ public final class PlayServer implements Closeable {
     public static PlayServer start(
             Playground playground,
             Courses courses,
-            Guard guard,
+            RequestAuthenticator guard,
             PageFiles pages,
             InetSocketAddress address,
             Optional<Tls> tls,
             Optional<PortRange> ports)
             throws IOException {
-        var server = new PlayServer(guard, pages, playground, new Forwarder(address.getAddress(), ports));
+        var server = new PlayServer(guard, pages, playground, new MachinePortForwarder(address.getAddress(), ports));
         for (PlaySession session : playground.all()) {
             session.recallFailure();
         }
-        Gate gate = server.gate;
+        SessionAccess gate = server.gate;
         for (RouteGroup routes : List.of(
                 new SessionRoutes(gate, courses),
                 new MachineRoutes(gate, server.forwarder),

@@ -54,7 +54,7 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
             respond(client, "403 Forbidden", List.of(), NO_PASS);
         } else {
             try (var server = new Socket()) {
-                new Passage(client, in, server, share).carry(request, target);
+                new ProxiedExchange(client, in, server, share).carry(request, target);
             }
         }
     }
@@ -108,7 +108,7 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
     }
 
     /// One request and its response.
-    private record Passage(Socket client, InputStream fromClient, Socket server, Budget.Share share) {
+    private record ProxiedExchange(Socket client, InputStream fromClient, Socket server, Budget.Share share) {
         void carry(MessageHead request, InetSocketAddress target) throws IOException {
             InputStream fromServer;
             MessageHead response;

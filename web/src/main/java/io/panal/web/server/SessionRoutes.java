@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Calls for sessions and templates.
-record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
+record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
     private static final String SESSION = "/api/sessions/{key}";
 
     @Override
@@ -67,7 +67,7 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
             int machines,
             long managers,
             @JsonProperty("own") boolean isCustom) {
-        static TemplateView of(Templates.Listed listed) {
+        static TemplateView of(Templates.Entry listed) {
             SessionTemplate template = listed.template();
             long managers = template.machines().stream()
                     .filter(each -> each.role().equals("manager"))
@@ -90,7 +90,7 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         gate.requireTeacher(call);
         SessionTemplate template = Templates.parse(new String(call.exchange().bodyBytes(), StandardCharsets.UTF_8));
         gate.playground().templates().save(template);
-        JsonRecords.respond(call.exchange(), 201, TemplateView.of(new Templates.Listed(template, true)));
+        JsonRecords.respond(call.exchange(), 201, TemplateView.of(new Templates.Entry(template, true)));
     }
 
     private void removeTemplate(Call call) throws IOException {
@@ -109,27 +109,27 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, views);
     }
 
-    private record Request(
-            Optional<String> name, Optional<String> template, Optional<String> lesson, Optional<Claim> student) {}
+    private record CreateRequest(
+            Optional<String> name, Optional<String> template, Optional<String> lesson, Optional<StudentClaim> student) {}
 
     /// Who a student claims to be.
-    private record Claim(Optional<String> id, Optional<String> name) {}
+    private record StudentClaim(Optional<String> id, Optional<String> name) {}
 
     /// Creates a session without machines for the caller.
-    private PlaySession add(Call call, String name, Optional<Claim> claim) throws IOException {
+    private PlaySession add(Call call, String name, Optional<StudentClaim> claim) throws IOException {
         gate.requireMember(call);
         if (gate.role(call) == VisitorRole.TEACHER) {
             return gate.playground().add(name);
         }
-        String given = claim.flatMap(Claim::name)
+        String given = claim.flatMap(StudentClaim::name)
                 .orElseThrow(() -> new HttpRefusal(400, "your name is missing: send \"student\": {\"name\": \"...\"}"));
         String address = Budget.source(call.exchange().peer().orElse(null));
-        return gate.admission().admit(Student.of(claim.flatMap(Claim::id).orElse(address), given), name);
+        return gate.admission().admit(Student.of(claim.flatMap(StudentClaim::id).orElse(address), given), name);
     }
 
     private void create(Call call) throws IOException {
         gate.requireMember(call);
-        Request request = JsonRecords.read(call.exchange(), Request.class);
+        CreateRequest request = JsonRecords.read(call.exchange(), CreateRequest.class);
         Optional<LessonCourse> lesson = request.lesson().isEmpty()
                 ? Optional.empty()
                 : Optional.of(LessonRoutes.course(courses, request.lesson().orElseThrow()));
@@ -170,7 +170,7 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
     }
 
     private void live(Call call) throws IOException {
-        SessionLive live = gate.live(gate.session(call));
+        SessionUpdatePublisher live = gate.live(gate.session(call));
         live.serve(WebSocket.accept(call.exchange()));
     }
 
@@ -197,10 +197,10 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         changed(call, 202, session);
     }
 
-    private record SetUp(Optional<String> template) {}
+    private record SetUpRequest(Optional<String> template) {}
 
     private void form(Call call) throws IOException {
-        String name = JsonRecords.read(call.exchange(), SetUp.class)
+        String name = JsonRecords.read(call.exchange(), SetUpRequest.class)
                 .template()
                 .orElseThrow(() -> new HttpRefusal(400, "\"template\" is missing: the template's name"));
         PlaySession session = gate.session(call);
@@ -208,11 +208,11 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         changed(call, 202, session);
     }
 
-    private record Copy(Optional<Claim> student) {}
+    private record CloneRequest(Optional<StudentClaim> student) {}
 
     /// A student's clone counts for the caller if they say who they are, otherwise for the original's student.
     private void copy(Call call) throws IOException {
-        Optional<Claim> claim = JsonRecords.read(call.exchange(), Copy.class).student();
+        Optional<StudentClaim> claim = JsonRecords.read(call.exchange(), CloneRequest.class).student();
         PlaySession from = gate.session(call);
         SessionTemplate template = from.template("clone", Map.of());
         Optional<Student> owner = from.record().student();
@@ -234,18 +234,18 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         }
     }
 
-    private record Saved(Optional<String> name, Optional<Map<String, String>> title) {}
+    private record SaveTemplateRequest(Optional<String> name, Optional<Map<String, String>> title) {}
 
     /// Only for teachers, because everybody sees a template and runs its commands.
     private void saveAsTemplate(Call call) throws IOException {
         gate.requireTeacher(call);
-        Saved requested = JsonRecords.read(call.exchange(), Saved.class);
+        SaveTemplateRequest requested = JsonRecords.read(call.exchange(), SaveTemplateRequest.class);
         String name =
                 requested.name().orElseThrow(() -> new HttpRefusal(400, "\"name\" is missing: the template's name"));
         SessionTemplate template =
                 gate.session(call).template(name, requested.title().orElse(Map.of("en", name, "es", name)));
         gate.playground().templates().save(template);
-        JsonRecords.respond(call.exchange(), 201, TemplateView.of(new Templates.Listed(template, true)));
+        JsonRecords.respond(call.exchange(), 201, TemplateView.of(new Templates.Entry(template, true)));
     }
 
     private record Invitation(boolean invited) {}

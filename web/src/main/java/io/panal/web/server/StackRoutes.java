@@ -5,7 +5,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.ServerSession;
 import io.panal.client.stack.StackEditing;
-import io.panal.client.stack.TypedFile;
+import io.panal.client.stack.EditedComposeFile;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -34,20 +34,20 @@ final class StackRoutes implements RouteGroup {
     private static final int MOST = 1000;
 
     private final ClusterAccess access;
-    private final SequencedMap<Stack, Deployment> deployments = new LinkedHashMap<>();
+    private final SequencedMap<StackKey, Deployment> deployments = new LinkedHashMap<>();
 
     /// @param session its key; empty in the dashboard
-    private record Stack(String session, String name) {}
+    private record StackKey(String session, String name) {}
 
     /// @param revision the revision of the review which the user has seen
-    private record Typed(
+    private record ChangeRequest(
             @Nullable String text,
             @Nullable String variables,
             @Nullable Boolean prune,
             @Nullable Boolean pull,
             @Nullable String revision) {
-        StackEditing.Change of(Stack stack) throws HttpRefusal {
-            var file = new TypedFile(
+        StackEditing.Change of(StackKey stack) throws HttpRefusal {
+            var file = new EditedComposeFile(
                     stack.name(), Objects.requireNonNullElse(text, ""), Objects.requireNonNullElse(variables, ""));
             if (file.text().length() + file.variables().length() > LONGEST_FILE) {
                 throw new HttpRefusal(
@@ -58,7 +58,7 @@ final class StackRoutes implements RouteGroup {
     }
 
     @FunctionalInterface
-    private interface Step<T> {
+    private interface StackOperation<T> {
         T of(StackEditing stacks) throws CommandFailure, IOException;
     }
 
@@ -86,21 +86,21 @@ final class StackRoutes implements RouteGroup {
     }
 
     private void review(Call call) throws IOException {
-        Stack stack = stack(call);
+        StackKey stack = stack(call);
         StackEditing.Change change =
-                JsonRecords.read(call.exchange(), Typed.class).of(stack);
+                JsonRecords.read(call.exchange(), ChangeRequest.class).of(stack);
         JsonRecords.respond(call.exchange(), 200, run(access.manager(call), stacks -> stacks.review(change)));
     }
 
     private void deploy(Call call) throws IOException {
-        Stack stack = stack(call);
-        Typed typed = JsonRecords.read(call.exchange(), Typed.class);
+        StackKey stack = stack(call);
+        ChangeRequest typed = JsonRecords.read(call.exchange(), ChangeRequest.class);
         StackEditing.Change change = typed.of(stack);
         refuseIfChanging(stack);
         DaemonAddress manager = access.manager(call);
         // Once the file is kept, it must be deployed too.
         call.exchange().whenClientLeaves(() -> {});
-        StackEditing.Accepted accepted = run(
+        StackEditing.AcceptedChange accepted = run(
                         manager, stacks -> stacks.accept(change, Objects.requireNonNullElse(typed.revision(), "")))
                 .orElseThrow(() -> new HttpRefusal(
                         409, "somebody has changed stack %s meanwhile: review it again".formatted(stack.name())));
@@ -117,7 +117,7 @@ final class StackRoutes implements RouteGroup {
     }
 
     private void remove(Call call) throws IOException {
-        Stack stack = stack(call);
+        StackKey stack = stack(call);
         refuseIfChanging(stack);
         call.exchange().whenClientLeaves(() -> {});
         var output = new ByteArrayOutputStream();
@@ -131,7 +131,7 @@ final class StackRoutes implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, Map.of("output", output.toString(StandardCharsets.UTF_8)));
     }
 
-    private Stack stack(Call call) throws IOException {
+    private StackKey stack(Call call) throws IOException {
         access.requireRights(call);
         // This refuses the key of a session that does not exist.
         var _ = access.watch(call);
@@ -140,10 +140,10 @@ final class StackRoutes implements RouteGroup {
             throw new HttpRefusal(
                     400, "a stack's name may contain only letters, digits, hyphens and underscores: " + name);
         }
-        return new Stack(call.names().getOrDefault("key", ""), name);
+        return new StackKey(call.names().getOrDefault("key", ""), name);
     }
 
-    private static <T> T run(DaemonAddress manager, Step<T> step) throws IOException {
+    private static <T> T run(DaemonAddress manager, StackOperation<T> step) throws IOException {
         try (var session = new ServerSession(manager, new PrintStream(OutputStream.nullOutputStream()))) {
             return step.of(new StackEditing(session));
         } catch (CommandFailure refused) {
@@ -153,20 +153,20 @@ final class StackRoutes implements RouteGroup {
         }
     }
 
-    private void refuseIfChanging(Stack stack) throws HttpRefusal {
+    private void refuseIfChanging(StackKey stack) throws HttpRefusal {
         if (find(stack).filter(Deployment::isChanging).isPresent()) {
             throw new HttpRefusal(
                     409, "stack %s is being deployed right now: try again in a moment".formatted(stack.name()));
         }
     }
 
-    private synchronized Optional<Deployment> find(Stack stack) {
+    private synchronized Optional<Deployment> find(StackKey stack) {
         return Optional.ofNullable(deployments.get(stack));
     }
 
-    private synchronized void begin(Stack stack, Deployment deployment) {
+    private synchronized void begin(StackKey stack, Deployment deployment) {
         forget(stack);
-        List<Stack> stacks = deployments.keySet().stream()
+        List<StackKey> stacks = deployments.keySet().stream()
                 .filter(other -> other.session().equals(stack.session()))
                 .toList();
         if (stacks.size() >= MOST_OF_A_CLUSTER) {
@@ -178,7 +178,7 @@ final class StackRoutes implements RouteGroup {
         deployment.start();
     }
 
-    private synchronized void forget(Stack stack) {
+    private synchronized void forget(StackKey stack) {
         Optional.ofNullable(deployments.remove(stack)).ifPresent(Deployment::stop);
     }
 }

@@ -52,11 +52,11 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         respond(call, engine -> engine.get(path).map());
     }
 
-    private interface Reading {
+    private interface EngineQuery {
         Object from(EngineClient engine) throws IOException;
     }
 
-    private void respond(Call call, Reading reading) throws IOException {
+    private void respond(Call call, EngineQuery reading) throws IOException {
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             JsonRecords.respond(call.exchange(), 200, reading.from(engine));

@@ -27,7 +27,7 @@ public final class Terminal implements Closeable {
 
     private final PseudoTerminal screen;
     private final Process process;
-    private final Output output = new Output();
+    private final ScrollbackBuffer output = new ScrollbackBuffer();
     private final BlockingQueue<byte[]> typed = new ArrayBlockingQueue<>(MOST_TYPED);
 
     private Terminal(PseudoTerminal screen, Process process) {

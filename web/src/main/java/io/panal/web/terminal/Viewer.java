@@ -13,12 +13,12 @@ final class Viewer {
 
     private static final int CHUNK_BYTES = 1 << 15;
 
-    private final Output output;
+    private final ScrollbackBuffer output;
     private final WebSocket socket;
     private long seen;
     private boolean gone;
 
-    Viewer(Output output, WebSocket socket) {
+    Viewer(ScrollbackBuffer output, WebSocket socket) {
         this.output = output;
         this.socket = socket;
     }

@@ -33,7 +33,7 @@ class ClusterWatchTest {
         engine.set("services", List.of(service("web", 2)));
         engine.set("tasks", List.of(task("1", 1, "a", "running"), task("2", 2, "b", "running")));
         managers.add(engine.endpoint());
-        watch = new ClusterWatch(new Managers(() -> managers));
+        watch = new ClusterWatch(new ManagerSelector(() -> managers));
     }
 
     @AfterEach

@@ -26,7 +26,7 @@ class HistoryTest {
             Picture next = new Picture(
                     Map.of(
                             PicturePart.TASKS,
-                            Drawing.tasks(JsonObject.empty(), List.of(ListedTask.of(task)), DownNodes.NONE)),
+                            PictureJson.tasks(JsonObject.empty(), List.of(ListedTask.of(task)), DownNodes.NONE)),
                     Optional.empty());
             Instant at = BEGIN.plusSeconds(60L * minute);
             history.add(next.since(last, at).orElseThrow(), at);

@@ -22,7 +22,7 @@ class PictureTest {
         return new Picture(
                 Map.of(
                         PicturePart.TASKS,
-                        Drawing.tasks(
+                        PictureJson.tasks(
                                 JsonObject.empty(),
                                 tasks.stream()
                                         .map(JsonObject::of)

@@ -73,10 +73,10 @@ class ServiceHealthTest {
 
     @Test
     void aLoopEndsWithoutAnyAnswerOfTheManager() {
-        var copy = new ClusterCopy();
-        copy.accept(new Question.All(PicturePart.SERVICES), List.of(service("1")));
+        var copy = new ClusterCache();
+        copy.accept(new ListQuery.All(PicturePart.SERVICES), List.of(service("1")));
         copy.accept(
-                new Question.All(PicturePart.TASKS),
+                new ListQuery.All(PicturePart.TASKS),
                 List.of(task("1@a running/running 6 1 loop=3").json()));
 
         assertThat(copy.sighting(NOW).picture().part(PicturePart.SERVICES).toString())
@@ -90,11 +90,11 @@ class ServiceHealthTest {
 
     @Test
     void crashesThatDockerHasForgottenStillCount() {
-        var copy = new ClusterCopy();
-        copy.accept(new Question.All(PicturePart.SERVICES), List.of(service("1")));
+        var copy = new ClusterCache();
+        copy.accept(new ListQuery.All(PicturePart.SERVICES), List.of(service("1")));
         for (int at = 3600; at > 3500; at -= 10) {
             copy.accept(
-                    new Question.All(PicturePart.TASKS),
+                    new ListQuery.All(PicturePart.TASKS),
                     List.of(
                             task("1@a ready/ready %d %d".formatted(at - 10, at - 10))
                                     .json(),

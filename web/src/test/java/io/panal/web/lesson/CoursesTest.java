@@ -3,7 +3,7 @@ package io.panal.web.lesson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.panal.web.lesson.Courses.Found;
+import io.panal.web.lesson.Courses.CatalogEntry;
 import io.panal.web.lesson.LessonCourse.Asset;
 import io.panal.web.lesson.LessonCourse.Step;
 import java.io.IOException;
@@ -119,9 +119,9 @@ class CoursesTest {
         new CourseFiles(courses).write("whole/step.md", "");
         Files.createSymbolicLink(courses.resolve("broken/link.md"), secret);
 
-        List<Found> found = new Courses(List.of(courses)).all();
+        List<CatalogEntry> found = new Courses(List.of(courses)).all();
 
-        assertThat(found).extracting(Found::name).containsExactly("broken", "whole");
+        assertThat(found).extracting(CatalogEntry::name).containsExactly("broken", "whole");
         assertThat(found.getFirst().problem()).contains(message);
         assertThat(found.getLast().problem()).isEmpty();
     }
@@ -133,7 +133,7 @@ class CoursesTest {
         }
         files().write("structure.json", "{\"items\": [{\"path\": \"group\"}, \"b\"]}");
 
-        assertThat(new Courses(List.of(root)).all()).extracting(Found::name).containsExactly("group.c", "b", "a");
+        assertThat(new Courses(List.of(root)).all()).extracting(CatalogEntry::name).containsExactly("group.c", "b", "a");
     }
 
     @Test
@@ -153,7 +153,7 @@ class CoursesTest {
     @Test
     void aDirectoryThatIsNotThereIsTold() {
         assertThatThrownBy(() -> new Courses(List.of(root.resolve("none"))))
-                .isInstanceOf(CourseProblem.class)
+                .isInstanceOf(InvalidCourseException.class)
                 .hasMessageContaining("is not a directory of courses");
     }
 }

@@ -2,7 +2,7 @@ package io.panal.web.lesson;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.web.lesson.Courses.Found;
+import io.panal.web.lesson.Courses.CatalogEntry;
 import io.panal.web.lesson.LessonCourse.Step;
 import io.panal.web.play.Templates;
 import java.io.IOException;
@@ -23,8 +23,8 @@ class LabLessonsTest {
     private static final Pattern TYPED = Pattern.compile("```\\w*\\n((?s:.*?))```|`([^`\\n]+)`");
 
     private static List<LessonCourse> lessons() throws IOException {
-        List<Found> all = new Courses(List.of(Path.of("..", "examples", "lessons"))).all();
-        assertThat(all).extracting(Found::problem).containsOnly("");
+        List<CatalogEntry> all = new Courses(List.of(Path.of("..", "examples", "lessons"))).all();
+        assertThat(all).extracting(CatalogEntry::problem).containsOnly("");
         return all.stream().map(found -> found.course().orElseThrow()).toList();
     }
 

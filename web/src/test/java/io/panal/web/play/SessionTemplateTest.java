@@ -81,7 +81,7 @@ class SessionTemplateTest {
         Files.writeString(directory.resolve("other.yaml"), "{name: ../../etc/passwd, machines: [{name: a}]}");
         Files.writeString(directory.resolve("double.yaml"), PLAIN);
 
-        assertThat(templates.all().stream().filter(Templates.Listed::isCustom)).hasSize(1);
+        assertThat(templates.all().stream().filter(Templates.Entry::isCustom)).hasSize(1);
         assertThatThrownBy(() -> templates.remove("../../etc/passwd")).isInstanceOf(HttpRefusal.class);
     }
 

@@ -35,7 +35,7 @@ class StartQueueTest {
 
     @Test
     void aClosedSessionAndAFailedOneFreeTheirPlaces() throws IOException {
-        Errand holdsThePlace = () -> queue.run(() -> started.add("closed"), _ -> {}, () -> false);
+        BackgroundOperation holdsThePlace = () -> queue.run(() -> started.add("closed"), _ -> {}, () -> false);
 
         assertThatThrownBy(() -> queue.run(holdsThePlace, _ -> {}, () -> true)).hasMessage("the session was closed");
         queue.run(() -> started.add("next"), _ -> {}, () -> true);

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.testing.RequiresRoot;
 import io.panal.machines.model.MachineLimits;
-import io.panal.web.http.Guard;
+import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.http.PageFiles;
 import io.panal.web.lesson.Courses;
-import io.panal.web.play.Allowance;
+import io.panal.web.play.SessionLimits;
 import io.panal.web.play.Playground;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,11 +52,11 @@ class ClassTest {
         Path page = Files.createDirectories(directory.resolve("page"));
         Files.writeString(page.resolve("index.html"), "the page");
         var none = MachineLimits.none();
-        var allowance = new Allowance(5, Duration.ofHours(1), none, none, 2);
+        var allowance = new SessionLimits(5, Duration.ofHours(1), none, none, 2);
         server = PlayServer.start(
                 new Playground(directory, directory, allowance, InstantSource.system()),
                 new Courses(List.of()),
-                new Guard(new Guard.Tokens("teacher", "student"), false),
+                new RequestAuthenticator(new RequestAuthenticator.Tokens("teacher", "student"), false),
                 PageFiles.of(page),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.empty(),

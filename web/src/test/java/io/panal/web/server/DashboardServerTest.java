@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.web.cluster.DockerClient;
 import io.panal.web.cluster.FakeEngine;
-import io.panal.web.http.Guard;
+import io.panal.web.http.RequestAuthenticator;
 import io.panal.web.http.PageFiles;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,7 +42,7 @@ class DashboardServerTest {
         Files.writeString(page.resolve("index.html"), "the page");
         var cluster = new DashboardServer.Cluster(List.of(engine.endpoint()), readOnly, new DockerClient(""));
         server =
-                new DashboardServer(cluster, new Guard(new Guard.Tokens("owner", "reader"), false), PageFiles.of(page));
+                new DashboardServer(cluster, new RequestAuthenticator(new RequestAuthenticator.Tokens("owner", "reader"), false), PageFiles.of(page));
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         url = "http://127.0.0.1:" + server.listen(address, Optional.empty()).getPort();
     }

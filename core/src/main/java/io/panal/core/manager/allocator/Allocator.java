@@ -26,12 +26,12 @@ public final class Allocator {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
     private final Turn turn;
-    private final Addresses addresses;
+    private final AddressAllocator addresses;
     private int endowed;
 
     public Allocator(Turn turn) {
         this.turn = turn;
-        this.addresses = new Addresses(turn);
+        this.addresses = new AddressAllocator(turn);
     }
 
     /// Deletes removed networks whose last task is gone.
@@ -48,7 +48,7 @@ public final class Allocator {
     public void networks() {
         for (Network network : turn.view().networks().all()) {
             if (network.allocation().isEmpty() && !network.isOfNode()) {
-                Pools.allocation(network, turn.view()).map(network::allocated).ifPresent(turn::put);
+                SubnetPools.allocation(network, turn.view()).map(network::allocated).ifPresent(turn::put);
             }
         }
     }

@@ -75,15 +75,15 @@ public final class PublishedPorts {
     /// The service that uses the port of the swarm's own registry.
     public static Optional<Service> inPlaceOfRegistry(View view) {
         return conflict(view.servicesAt(REGISTRY.protocol(), REGISTRY.publishedPort()).stream(), REGISTRY)
-                .map(Holder::service);
+                .map(PortOwner::service);
     }
 
     /// A service that already uses a port, and how it publishes the port.
-    public record Holder(Service service, PublishMode mode) {}
+    public record PortOwner(Service service, PublishMode mode) {}
 
     /// A port that every node publishes can belong to only one service. A port that only the tasks' nodes publish
     /// may belong to several services on different nodes.
-    public static Optional<Holder> conflict(View view, PortConfig requested, Id<Service> self) {
+    public static Optional<PortOwner> conflict(View view, PortConfig requested, Id<Service> self) {
         if (requested.publishedPort() == 0) {
             return Optional.empty();
         }
@@ -93,13 +93,13 @@ public final class PublishedPorts {
                 requested);
     }
 
-    private static Optional<Holder> conflict(Stream<Service> services, PortConfig requested) {
+    private static Optional<PortOwner> conflict(Stream<Service> services, PortConfig requested) {
         for (Service service : services.toList()) {
             List<PortConfig> ports = new ArrayList<>(service.spec().ports());
             ports.addAll(service.endpoint().ports());
             for (PortConfig port : ports) {
                 if (port.excludes(requested)) {
-                    return Optional.of(new Holder(service, port.publishMode()));
+                    return Optional.of(new PortOwner(service, port.publishMode()));
                 }
             }
         }

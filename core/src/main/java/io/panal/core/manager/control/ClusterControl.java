@@ -3,7 +3,7 @@ package io.panal.core.manager.control;
 import io.panal.core.manager.allocator.PublishedPorts;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.Cluster.Authority;
+import io.panal.core.model.Cluster.RootCa;
 import io.panal.core.model.Cluster.JoinTokens;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -91,7 +91,7 @@ public final class ClusterControl {
             return refusal.get();
         }
         Command.FreshKeys fresh = command.fresh();
-        Authority readmitting = cluster.authority().admittingWith(replaced(cluster.authority(), fresh.tokens()));
+        RootCa readmitting = cluster.authority().admittingWith(replaced(cluster.authority(), fresh.tokens()));
         turn.put(cluster.withBackups(
                         command.backup().map(cluster.backups()::withLast).orElse(cluster.backups()))
                 .respecified(command.spec())
@@ -124,7 +124,7 @@ public final class ClusterControl {
                 : Optional.empty();
     }
 
-    private static JoinTokens replaced(Authority authority, JoinTokens fresh) {
+    private static JoinTokens replaced(RootCa authority, JoinTokens fresh) {
         JoinTokens present = authority.joinTokens();
         return new JoinTokens(
                 fresh.worker().isEmpty() ? present.worker() : fresh.worker(),

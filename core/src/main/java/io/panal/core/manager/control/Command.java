@@ -56,7 +56,7 @@ public sealed interface Command {
     /// Adds a node that presented a valid token. The id is the name in its certificate.
     ///
     /// @param arrival what the node reported about itself; if empty, it reports this in its first session
-    record AdmitNode(Id<Node> id, Node.Role role, String address, Optional<Node.Arrival> arrival) implements Command {}
+    record AdmitNode(Id<Node> id, Node.Role role, String address, Optional<Node.JoinInfo> arrival) implements Command {}
 
     /// Stores the address of a manager that asks for a vote.
     ///

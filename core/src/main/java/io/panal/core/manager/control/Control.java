@@ -48,7 +48,7 @@ public final class Control {
     }
 
     private static Response checked(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
-        return Repetition.refusal(command, turn.view())
+        return CommandRetries.refusal(command, turn.view())
                 .or(() -> LabelChecks.refusal(command, turn.view()))
                 .orElseGet(() -> carriedOut(command, turn, members, unclaimed));
     }

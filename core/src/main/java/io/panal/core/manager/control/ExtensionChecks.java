@@ -2,7 +2,7 @@ package io.panal.core.manager.control;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.HostWishes;
+import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.ServiceExtensions.Hook;
@@ -113,7 +113,7 @@ final class ExtensionChecks {
         return !hook.image().isEmpty() || hook.perReplica();
     }
 
-    private static Optional<String> host(HostWishes host) {
+    private static Optional<String> host(ServiceHostOptions host) {
         if (!host.networkMode().isEmpty()) {
             return Optional.of("NetworkMode \"%s\" is not available for services: use a network, such as \"host\""
                     .formatted(host.networkMode()));

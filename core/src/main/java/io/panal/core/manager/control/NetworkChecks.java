@@ -1,7 +1,7 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.manager.allocator.Attachments;
-import io.panal.core.manager.allocator.Pools;
+import io.panal.core.manager.allocator.SubnetPools;
 import io.panal.core.manager.allocator.Subnet;
 import io.panal.core.model.Id;
 import io.panal.core.model.Ipv6Subnet;
@@ -118,7 +118,7 @@ final class NetworkChecks {
             String value = option.getValue();
             Optional<Response> refusal = switch (option.getKey()) {
                 case MTU -> mtu(value, spec);
-                case Pools.VXLAN_OPTION -> vxlanId(value, view);
+                case SubnetPools.VXLAN_OPTION -> vxlanId(value, view);
                 // `OptionKeys` has decided about the others.
                 case String _ -> Optional.empty();
             };
@@ -148,7 +148,7 @@ final class NetworkChecks {
             return invalid(
                     "invalid vxlan id value \"%s\": use one number from 1 to %d".formatted(text, LARGEST_VXLAN_ID));
         }
-        return Optional.ofNullable(Pools.vxlanIds(view).get(Integer.parseInt(text)))
+        return Optional.ofNullable(SubnetPools.vxlanIds(view).get(Integer.parseInt(text)))
                 .map(other -> new Response.Conflict("vxlan id %s is in use by network %s%s"
                         .formatted(
                                 text,
@@ -160,7 +160,7 @@ final class NetworkChecks {
     /// contain its range, gateway and auxiliary addresses.
     private static Optional<Response> subnets(NetworkSpec spec, View view) {
         List<Network.Subnet> asked = spec.ipam().map(Network.Ipam::config).orElse(List.of());
-        List<String> others = new ArrayList<>(Pools.subnets(view, false));
+        List<String> others = new ArrayList<>(SubnetPools.subnets(view, false));
         int ipv4 = 0;
         for (Network.Subnet subnet : asked) {
             Optional<Response> refusal = subnet(subnet, spec.enableIpv6()).or(() -> overlap(subnet.subnet(), others));

@@ -47,7 +47,7 @@ final class ServiceControl {
                     "rpc error: code = AlreadyExists desc = name conflicts with an existing object: service %s already exists"
                             .formatted(spec.name()));
         }
-        var access = new Revisions.Access(command.registryAuth(), command.managerDigest());
+        var access = new Revisions.ImageAccess(command.registryAuth(), command.managerDigest());
         Revisions.Choice revision = Revisions.forSpec(command.id(), spec, access, turn);
         Service service = Service.created(command.id(), spec, revision.id(), turn.now());
         service = spec.extensions().schedule().isPresent() ? service.scheduled(turn.shown()) : service;
@@ -136,7 +136,7 @@ final class ServiceControl {
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        var access = new Revisions.Access(command.registryAuth(), command.managerDigest());
+        var access = new Revisions.ImageAccess(command.registryAuth(), command.managerDigest());
         Revisions.Choice revision = Revisions.forSpec(service.id(), spec, access, turn);
         Service next = again(service.respecified(spec, revision.id()), turn);
         // A count that is passed over must not take the place of the change that a rollback undoes.
@@ -200,7 +200,7 @@ final class ServiceControl {
             return refusal.get();
         }
         Revisions.Choice revision =
-                Revisions.forSpec(service.id(), previous.get(), new Revisions.Access(command.registryAuth(), ""), turn);
+                Revisions.forSpec(service.id(), previous.get(), new Revisions.ImageAccess(command.registryAuth(), ""), turn);
         UpdateStatus status = new UpdateStatus(
                 UpdateState.ROLLBACK_STARTED, Optional.of(turn.now()), Optional.empty(), "manually requested rollback");
         Service reverted = deployed(

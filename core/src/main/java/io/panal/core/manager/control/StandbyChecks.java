@@ -2,7 +2,7 @@ package io.panal.core.manager.control;
 
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.scheduler.CopyNodes;
-import io.panal.core.manager.scheduler.Destinations;
+import io.panal.core.manager.scheduler.VolumeDestinations;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.Transfers;
 import io.panal.core.model.Id;
@@ -115,12 +115,12 @@ final class StandbyChecks {
         Optional<Id<Node>> first = volumes.stream()
                 .flatMap(volume -> volume.owner().stream())
                 .findFirst()
-                .or(() -> Destinations.forGroup(group, "", view).map(Node::id));
+                .or(() -> VolumeDestinations.forGroup(group, "", view).map(Node::id));
         Predicate<Id<Node>> isSecond = node -> !first.equals(Optional.of(node));
-        if (Destinations.forStandby(group, isSecond, view).isEmpty()) {
+        if (VolumeDestinations.forStandby(group, isSecond, view).isEmpty()) {
             String example = view.nodes().all().stream()
                     .filter(node -> isSecond.test(node.id()))
-                    .flatMap(node -> Destinations.obstacle(group, node, view).stream())
+                    .flatMap(node -> VolumeDestinations.obstacle(group, node, view).stream())
                     .findFirst()
                     .orElse("the swarm has only one");
             return Optional.of(
@@ -131,7 +131,7 @@ final class StandbyChecks {
                 .filter(volume -> volume.standby().isEmpty())
                 .mapToLong(volume -> volume.condition().sizeBytes())
                 .sum();
-        return Destinations.forStandby(group, isSecond.and(node -> disks.hasRoom(node, bytes)), view)
+        return VolumeDestinations.forStandby(group, isSecond.and(node -> disks.hasRoom(node, bytes)), view)
                         .isPresent()
                 ? Optional.empty()
                 : Optional.of(

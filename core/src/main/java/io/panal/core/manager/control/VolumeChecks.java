@@ -15,7 +15,7 @@ import io.panal.core.store.View;
 import io.panal.core.volume.RollbackChecks;
 import io.panal.core.volume.UncarriedVolumes;
 import io.panal.core.volume.UnclaimedVolumes;
-import io.panal.core.volume.VolumeReach;
+import io.panal.core.volume.AffectedVolumes;
 import io.panal.core.volume.VolumeWaits;
 import io.panal.core.volume.VolumeWriters;
 import java.util.ArrayList;
@@ -152,7 +152,7 @@ final class VolumeChecks {
                 .filter(use -> use.isPinned() || use.mayFollow())
                 .map(VolumeUse::name)
                 .toList();
-        List<Service> tied = VolumeReach.ofMounts(mounted, view).services(view);
+        List<Service> tied = AffectedVolumes.ofMounts(mounted, view).services(view);
         boolean joinsStacks = Stream.concat(Stream.of(service), tied.stream())
                         .map(other -> Stacks.of(other, view))
                         .distinct()

@@ -3,11 +3,11 @@ package io.panal.core.manager.control;
 import io.panal.core.access.Deployer;
 import io.panal.core.access.Stacks;
 import io.panal.core.access.VolumeRights;
-import io.panal.core.manager.scheduler.Destinations;
+import io.panal.core.manager.scheduler.VolumeDestinations;
 import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.BackupRuns;
-import io.panal.core.manager.volumes.Takeovers;
+import io.panal.core.manager.volumes.Failovers;
 import io.panal.core.manager.volumes.Transfers;
 import io.panal.core.manager.volumes.TrialServices;
 import io.panal.core.model.Deployment;
@@ -24,7 +24,7 @@ import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.UncarriedVolumes;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.VolumeReach;
+import io.panal.core.volume.AffectedVolumes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,13 +69,13 @@ final class VolumeControl {
         View view = deployer.view();
         var rights = new VolumeRights(deployer);
         return view.volumeNamed(name).flatMap(volume -> switch (request) {
-            case VolumeRequest.Move _ -> rights.refusal(volume, VolumeReach.ofMove(VolumeClaims.group(name, view)));
-            case VolumeRequest.TakeOver _ -> rights.refusal(volume, VolumeReach.ofFailover(volume, view));
-            case VolumeRequest.BackUp _ -> rights.refusal(volume, VolumeReach.ofBackup(volume, view));
-            case VolumeRequest.Cancel _ -> rights.refusal(volume, VolumeReach.ofCancel(volume, view));
-            case VolumeRequest.Remove _ -> rights.refusal(volume, new VolumeReach(List.of(name)));
+            case VolumeRequest.Move _ -> rights.refusal(volume, AffectedVolumes.ofMove(VolumeClaims.group(name, view)));
+            case VolumeRequest.TakeOver _ -> rights.refusal(volume, AffectedVolumes.ofFailover(volume, view));
+            case VolumeRequest.BackUp _ -> rights.refusal(volume, AffectedVolumes.ofBackup(volume, view));
+            case VolumeRequest.Cancel _ -> rights.refusal(volume, AffectedVolumes.ofCancel(volume, view));
+            case VolumeRequest.Remove _ -> rights.refusal(volume, new AffectedVolumes(List.of(name)));
             case VolumeRequest.Verify verify ->
-                rights.refusal(volume, VolumeReach.ofCheck(volume, view))
+                rights.refusal(volume, AffectedVolumes.ofCheck(volume, view))
                         .or(() -> rights.refusalToStart(TrialServices.choose(volume, verify.command(), view)
                                 .all()));
             case VolumeRequest.Restore _, VolumeRequest.Adopt _, VolumeRequest.Forget _, VolumeRequest.Carried _ ->
@@ -141,7 +141,7 @@ final class VolumeControl {
                 .or(() -> volume.isOwnedBy(move.target())
                         ? Optional.of("volume %s is on %s already"
                                 .formatted(volume.name(), target.get().hostname()))
-                        : Destinations.refusal(group, target.get(), view))
+                        : VolumeDestinations.refusal(group, target.get(), view))
                 .or(() -> move.leavesBinds() ? Optional.empty() : Transfers.leftBehind(group, volume));
         if (reason.isPresent()) {
             return new Response.Conflict(reason.get());
@@ -175,11 +175,11 @@ final class VolumeControl {
         if (secret.isEmpty()) {
             return new Response.Refused(BackupRuns.lacking(restore.repository(), saved, "--from"));
         }
-        Map<String, Volume.Backup> sources = new TreeMap<>();
+        Map<String, Volume.RestoreSource> sources = new TreeMap<>();
         restore.companions()
                 .forEach((name, snapshot) -> sources.put(
                         name,
-                        new Volume.Backup(
+                        new Volume.RestoreSource(
                                 BackupRuns.repository(restore.repository(), named(name, turn), view)
                                         .or(() -> secret)
                                         .map(Secret::id),
@@ -189,7 +189,7 @@ final class VolumeControl {
                                 together)));
         sources.put(
                 volume.name(),
-                new Volume.Backup(
+                new Volume.RestoreSource(
                         secret.map(Secret::id), restore.source(), restore.snapshot(), restore.isAlone(), together));
         return replace(volume, new Replacement(restore.id(), restore.target(), sources), turn);
     }
@@ -201,15 +201,15 @@ final class VolumeControl {
                     "that copy is volume %1$s already: name another one of `panal volume copies %1$s`"
                             .formatted(volume.name()));
         }
-        Map<String, Volume.Backup> sources = new TreeMap<>();
+        Map<String, Volume.RestoreSource> sources = new TreeMap<>();
         adopt.copies()
                 .forEach((name, copy) ->
-                        sources.put(name, new Volume.Backup(Optional.empty(), copy, "", true, List.of())));
+                        sources.put(name, new Volume.RestoreSource(Optional.empty(), copy, "", true, List.of())));
         return replace(volume, new Replacement(adopt.id(), Optional.of(adopt.node()), sources), turn);
     }
 
     /// @param sources the backups, by the names of the volumes, which all change in one entry of the log
-    private record Replacement(String id, Optional<Id<Node>> target, Map<String, Volume.Backup> sources) {}
+    private record Replacement(String id, Optional<Id<Node>> target, Map<String, Volume.RestoreSource> sources) {}
 
     private static Response replace(Volume volume, Replacement asked, Turn turn) {
         View view = turn.view();
@@ -238,18 +238,18 @@ final class VolumeControl {
                 : volume.owner()
                         .flatMap(view.nodes()::find)
                         .filter(Filters::takesTasks)
-                        .or(() -> Destinations.forGroup(group, "", view));
+                        .or(() -> VolumeDestinations.forGroup(group, "", view));
         if (target.isEmpty()) {
             return new Response.Conflict("no node suits the services of volume %s: %s"
                     .formatted(
                             volume.name(),
-                            Destinations.hostObstacleElsewhere(group, view)
+                            VolumeDestinations.hostObstacleElsewhere(group, view)
                                     .map("%s. Provide that first"::formatted)
                                     .orElse("add a node, or change their constraints")));
         }
         // The task that is to be replaced holds the resources that its successor needs.
         boolean isHome = volume.isOwnedBy(target.get().id()) && !target.get().isDown();
-        Optional<String> reason = isHome ? Optional.empty() : Destinations.refusal(group, target.get(), view);
+        Optional<String> reason = isHome ? Optional.empty() : VolumeDestinations.refusal(group, target.get(), view);
         if (reason.isPresent()) {
             return new Response.Conflict(reason.get());
         }
@@ -261,16 +261,16 @@ final class VolumeControl {
     }
 
     private static Response backUp(Volume volume, VolumeRequest.BackUp backup, Turn turn) {
-        var asked = new BackupRuns.Asked(backup.id(), backup.repository(), Optional.empty(), backup.acceptsSize());
+        var asked = new BackupRuns.RunRequest(backup.id(), backup.repository(), Optional.empty(), backup.acceptsSize());
         return run(volume, asked, turn);
     }
 
     private static Response verify(Volume volume, VolumeRequest.Verify verify, Turn turn) {
-        var asked = new BackupRuns.Asked(verify.id(), verify.repository(), Optional.of(verify.command()), false);
+        var asked = new BackupRuns.RunRequest(verify.id(), verify.repository(), Optional.of(verify.command()), false);
         return run(volume, asked, turn);
     }
 
-    private static Response run(Volume volume, BackupRuns.Asked asked, Turn turn) {
+    private static Response run(Volume volume, BackupRuns.RunRequest asked, Turn turn) {
         if (knows(volume, asked.id())) {
             return begun(asked.id());
         }
@@ -307,11 +307,11 @@ final class VolumeControl {
         if (volume.home().epoch() != takeover.epoch()) {
             return changedMeanwhile(volume);
         }
-        Optional<String> reason = Takeovers.refusal(volume, turn.view());
+        Optional<String> reason = Failovers.refusal(volume, turn.view());
         if (reason.isPresent()) {
             return new Response.Conflict(reason.get());
         }
-        Takeovers.request(StandbyGroup.of(volume, turn.view()).orElseThrow(), takeover.id(), turn);
+        Failovers.request(StandbyGroup.of(volume, turn.view()).orElseThrow(), takeover.id(), turn);
         return begun(takeover.id());
     }
 

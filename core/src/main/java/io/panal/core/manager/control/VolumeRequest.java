@@ -26,7 +26,7 @@ public sealed interface VolumeRequest {
     /// @param source the name under which the backup was saved
     /// @param snapshot its id
     /// @param companions the snapshots of the same moment, by the volumes that are restored with it
-    /// @param isAlone as in [io.panal.core.model.Volume.Backup]
+    /// @param isAlone as in [io.panal.core.model.Volume.RestoreSource]
     /// @param others restores of further volumes, each into its source; all succeed together, or none does
     record Restore(
             String id,

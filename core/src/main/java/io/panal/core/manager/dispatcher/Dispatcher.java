@@ -1,6 +1,6 @@
 package io.panal.core.manager.dispatcher;
 
-import io.panal.core.Jumps;
+import io.panal.core.ClockJumps;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.fence.Fences;
@@ -10,7 +10,7 @@ import io.panal.core.manager.ManagerEvent.Reported;
 import io.panal.core.manager.ManagerEvent.SessionOpened;
 import io.panal.core.manager.control.GuestControl;
 import io.panal.core.manager.endpoints.Endpoints;
-import io.panal.core.manager.endpoints.Touched;
+import io.panal.core.manager.endpoints.NetworkChanges;
 import io.panal.core.manager.turn.CpuClock;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
@@ -49,9 +49,9 @@ public final class Dispatcher {
     /// @param nodes each with those of its tasks whose orders may have changed
     /// @param volumes for some of these nodes, the volumes whose orders may have changed
     /// @param everyNode whether the change affects the orders of all nodes
-    public record Concern(
+    public record Invalidation(
             Map<Id<Node>, List<Id<Task>>> nodes,
-            Map<Id<Network>, Touched> networks,
+            Map<Id<Network>, NetworkChanges> networks,
             Map<Id<Node>, Set<Id<Volume>>> volumes,
             boolean everyNode) {}
 
@@ -96,7 +96,7 @@ public final class Dispatcher {
     private Instant resumed;
     private Instant stallEndedAt = Instant.EPOCH;
     private Instant lastArrival = Instant.EPOCH;
-    private Jumps jumps = Jumps.NONE;
+    private ClockJumps jumps = ClockJumps.NONE;
 
     /// Whether planned stops had cost the swarm its leader before this term; empty until the first turn. Other
     /// nodes that stopped for the same work could then announce that to nobody.
@@ -133,7 +133,7 @@ public final class Dispatcher {
     /// Adjusts all times after a jump of the leader's time.
     ///
     /// @param all the last jumps
-    public void leapt(Duration by, Jumps all) {
+    public void leapt(Duration by, ClockJumps all) {
         watched = watched.plus(by);
         resumed = resumed.plus(by);
         stallEndedAt = stallEndedAt.plus(by);
@@ -200,7 +200,7 @@ public final class Dispatcher {
         }
         heard(node, now);
         Optional.ofNullable(sessions.get(node)).ifPresent(open -> open.acknowledged(generation));
-        Departures departures = new Departures(view, endpoints, sessions, limits);
+        ConnectionDraining departures = new ConnectionDraining(view, endpoints, sessions, limits);
         awaiting.retainAll(sessions.keySet());
         for (Id<Node> each : awaiting) {
             Optional.ofNullable(sessions.get(each))
@@ -481,7 +481,7 @@ public final class Dispatcher {
     }
 
     /// Marks the nodes whose orders may have changed.
-    public void changed(Concern concern, View view) {
+    public void changed(Invalidation concern, View view) {
         stale(endpoints.changed(concern.networks(), view));
         concern.nodes()
                 .forEach((node, tasks) -> Optional.ofNullable(sessions.get(node))
@@ -527,8 +527,8 @@ public final class Dispatcher {
         if (queue.firstAt().filter(at -> !at.isAfter(now)).isEmpty()) {
             return effects;
         }
-        Departures departures = new Departures(view, endpoints, sessions, limits);
-        Orders.Common common = Orders.Common.of(view, quarantine);
+        ConnectionDraining departures = new ConnectionDraining(view, endpoints, sessions, limits);
+        Orders.SharedInputs common = Orders.SharedInputs.of(view, quarantine);
         Set<Id<Node>> due = queue.take(now);
         postponed.retainAll(due);
         postponed.addAll(due);
@@ -555,9 +555,9 @@ public final class Dispatcher {
     private Optional<ManagerEffect> orders(
             Id<Node> id,
             AgentSession session,
-            Departures departures,
+            ConnectionDraining departures,
             Moment moment,
-            Orders.Common common,
+            Orders.SharedInputs common,
             CpuClock clock) {
         View view = common.view();
         Optional<Node> node = view.nodes().find(id);

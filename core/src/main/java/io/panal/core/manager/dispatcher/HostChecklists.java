@@ -19,11 +19,11 @@ import java.util.Set;
 /// Computes what each node checks on its host, and caches that until a service's requirements or the node change.
 final class HostChecklists {
     private final Quarantine quarantine;
-    private final Map<Id<Node>, Cached> byNode = new LinkedHashMap<>();
+    private final Map<Id<Node>, CachedChecklist> byNode = new LinkedHashMap<>();
     private List<HostRequirements> services = List.of();
     private boolean isStale = true;
 
-    private record Cached(long nodeVersion, HostChecklist checklist) {}
+    private record CachedChecklist(long nodeVersion, HostChecklist checklist) {}
 
     HostChecklists(Quarantine quarantine) {
         this.quarantine = quarantine;
@@ -42,9 +42,9 @@ final class HostChecklists {
             return HostChecklist.NONE;
         }
         long version = node.meta().version().index();
-        Cached cached = byNode.get(node.id());
+        CachedChecklist cached = byNode.get(node.id());
         if (cached == null || cached.nodeVersion() != version) {
-            cached = new Cached(version, compute(node));
+            cached = new CachedChecklist(version, compute(node));
             byNode.put(node.id(), cached);
         }
         return cached.checklist();

@@ -6,10 +6,10 @@ import io.panal.core.codec.Release;
 import io.panal.core.manager.ManagerEvent.Reported;
 import io.panal.core.manager.ManagerEvent.SessionOpened;
 import io.panal.core.manager.turn.Turn;
-import io.panal.core.manager.volumes.VolumeNews;
+import io.panal.core.manager.volumes.VolumeReportHandler;
 import io.panal.core.model.AddressReport;
 import io.panal.core.model.Condition;
-import io.panal.core.model.Cure;
+import io.panal.core.model.Remedy;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
@@ -91,12 +91,12 @@ final class Inbox {
         while (!volumes.isEmpty() && !turn.isFull()) {
             var latest = volumes.firstEntry();
             turn.worksFor(new Turn.Suspect.OfNode(latest.getKey()));
-            if (VolumeNews.apply(latest.getKey(), latest.getValue(), turn)) {
+            if (VolumeReportHandler.apply(latest.getKey(), latest.getValue(), turn)) {
                 volumes.remove(latest.getKey());
             }
             volumesTaken.put(latest.getKey(), latest.getValue());
         }
-        var seen = new Seen(turn.view(), new LinkedHashMap<>());
+        var seen = new UpdatedTasks(turn.view(), new LinkedHashMap<>());
         while (!reports.isEmpty() && !turn.isFull()) {
             Reported heard = reports.element();
             turn.worksFor(new Turn.Suspect.OfNode(heard.node()));
@@ -208,19 +208,19 @@ final class Inbox {
                         said.severity(),
                         said.since(),
                         said.cause().replace('`', '"'),
-                        Cure.vetted(said.cure(), isHosted)))
+                        Remedy.vetted(said.cure(), isHosted)))
                 .toList());
     }
 
     /// The tasks after the reports so far. Asking the draft after each report would store each task by itself.
-    private record Seen(View before, Map<Id<Task>, Task> changed) {
+    private record UpdatedTasks(View before, Map<Id<Task>, Task> changed) {
         Optional<Task> find(Id<Task> id) {
             Task known = changed.get(id);
             return known != null ? Optional.of(known) : before.tasks().find(id);
         }
     }
 
-    private static void see(Id<Node> node, Report report, Seen tasks, Turn turn) {
+    private static void see(Id<Node> node, Report report, UpdatedTasks tasks, Turn turn) {
         Optional<Task> task = tasks.find(report.task())
                 .filter(stored -> stored.nodeId().filter(node::equals).isPresent() && stored.isAssigned());
         task.ifPresent(known -> {

@@ -34,11 +34,11 @@ public final class LivenessLedger implements Liveness {
     private final Map<Id<Node>, Duration> heartbeats = new TreeMap<>();
     private final Map<Id<Task>, Duration> renewals = new TreeMap<>();
     private final Set<Id<Task>> stopped = new TreeSet<>();
-    private final Map<String, Pending> pendingBySession = new TreeMap<>();
+    private final Map<String, PendingRequest> pendingBySession = new TreeMap<>();
     private final Map<String, Duration> newestGrantBySession = new TreeMap<>();
 
     /// Holds a session's newest request, and since when the session has waited for a grant.
-    private record Pending(LeasesRequested event, Duration since) {}
+    private record PendingRequest(LeasesRequested event, Duration since) {}
 
     /// @param uptime reads the manager's monotonic clock
     public LivenessLedger(Supplier<Duration> uptime) {
@@ -50,12 +50,12 @@ public final class LivenessLedger implements Liveness {
     }
 
     public void onRequest(LeasesRequested event, View view) {
-        Pending previous = pendingBySession.remove(event.session());
+        PendingRequest previous = pendingBySession.remove(event.session());
         // A daemon that stops would take an interim grant for the refusal of its extended lease.
         if (!event.request().isExtended()) {
             Duration since = previous == null ? uptime.get() : previous.since();
             LeaseGrants.validate(event, view)
-                    .ifPresent(valid -> pendingBySession.put(event.session(), new Pending(valid, since)));
+                    .ifPresent(valid -> pendingBySession.put(event.session(), new PendingRequest(valid, since)));
         }
     }
 
@@ -66,7 +66,7 @@ public final class LivenessLedger implements Liveness {
     public List<Grant> renewOverdue(View view) {
         Duration now = uptime.get();
         List<Grant> grants = new ArrayList<>();
-        for (Pending pending : List.copyOf(pendingBySession.values())) {
+        for (PendingRequest pending : List.copyOf(pendingBySession.values())) {
             if (now.minus(pending.since()).compareTo(TURN_TIMEOUT) >= 0) {
                 pendingBySession.remove(pending.event().session());
                 LeaseGrants.validate(pending.event(), view)
@@ -102,7 +102,7 @@ public final class LivenessLedger implements Liveness {
             return new LeaseGrant(leases.sentAt(), List.of(), leases.released(), List.of());
         }
         newestGrantBySession.put(grant.session(), leases.sentAt());
-        Pending pending = pendingBySession.get(grant.session());
+        PendingRequest pending = pendingBySession.get(grant.session());
         if (pending != null && pending.event().request().sentAt().compareTo(leases.sentAt()) <= 0) {
             pendingBySession.remove(grant.session());
         }

@@ -7,8 +7,8 @@ import io.panal.core.agent.LogRetention;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.expansion.TaskPayloads;
 import io.panal.core.manager.endpoints.Endpoints;
-import io.panal.core.manager.orchestrator.Preparation;
-import io.panal.core.manager.orchestrator.Pulls;
+import io.panal.core.manager.orchestrator.PreStartHooks;
+import io.panal.core.manager.orchestrator.UpdatePrePulls;
 import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Deployment;
@@ -46,19 +46,19 @@ final class Orders {
     }
 
     /// What the orders of all nodes have in common, in one state.
-    record Common(
+    record SharedInputs(
             View view,
-            Preparation preparation,
+            PreStartHooks preparation,
             List<String> managers,
             Duration heartbeat,
             Assignments.Trust trust,
             long generation,
             Quarantine quarantine,
             Optional<LogRetention> logs) {
-        static Common of(View view, Quarantine quarantine) {
-            return new Common(
+        static SharedInputs of(View view, Quarantine quarantine) {
+            return new SharedInputs(
                     view,
-                    new Preparation(view),
+                    new PreStartHooks(view),
                     view.enlistedManagers().stream()
                             .flatMap(other -> other.managerAddress().stream())
                             .collect(Collectors.toUnmodifiableList()),
@@ -76,7 +76,7 @@ final class Orders {
 
     static Assignments of(
             Node node,
-            Common common,
+            SharedInputs common,
             Endpoints endpoints,
             TaskOrders tasks,
             List<VolumeOrder> volumes,
@@ -98,17 +98,17 @@ final class Orders {
                 Optional.of(checklist));
     }
 
-    private static Assignments.Trust trust(Cluster.Authority authority) {
+    private static Assignments.Trust trust(Cluster.RootCa authority) {
         return new Assignments.Trust(
                 authority.caCertificate(), authority.desired().certIssuerPublicKey());
     }
 
     /// Empty if it cannot be computed; the task's service is then set aside.
-    static Optional<Assignment> assignment(Task task, TaskState desired, Common common) {
+    static Optional<Assignment> assignment(Task task, TaskState desired, SharedInputs common) {
         return common.quarantine().attempt(task.serviceId(), () -> Optional.of(computed(task, desired, common)));
     }
 
-    private static Assignment computed(Task task, TaskState desired, Common common) {
+    private static Assignment computed(Task task, TaskState desired, SharedInputs common) {
         View view = common.view();
         Revision revision = view.revisionOf(task);
         Optional<Service> service = view.services().find(task.serviceId());
@@ -142,7 +142,7 @@ final class Orders {
                 revision.registryAuth(),
                 revision.managerDigest(),
                 claims(task, view),
-                service.flatMap(known -> Pulls.requested(task, known, view)),
+                service.flatMap(known -> UpdatePrePulls.requested(task, known, view)),
                 task.isEnded() ? 0 : task.fence().map(Task.Fence::number).orElse(0L));
     }
 

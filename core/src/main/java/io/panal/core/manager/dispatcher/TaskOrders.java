@@ -58,7 +58,7 @@ final class TaskOrders {
     }
 
     /// @param kept returns how long a task that should stop keeps running
-    void update(Orders.Common common, Instant now, Function<Task, Instant> kept) {
+    void update(Orders.SharedInputs common, Instant now, Function<Task, Instant> kept) {
         View view = common.view();
         if (isKnown && changed.isEmpty() && leaving.isEmpty()) {
             return;

@@ -29,13 +29,13 @@ final class TrialPartners {
 
     private final Volume.Run run;
     private final Id<Node> node;
-    private final Orders.Common common;
+    private final Orders.SharedInputs common;
     private final View view;
     private final List<VolumeOrder.Partner> admitted = new ArrayList<>();
     private final List<String> gaps = new ArrayList<>();
     private long fileCharacters;
 
-    TrialPartners(Volume.Run run, Id<Node> node, Orders.Common common) {
+    TrialPartners(Volume.Run run, Id<Node> node, Orders.SharedInputs common) {
         this.run = run;
         this.node = node;
         this.common = common;

@@ -45,7 +45,7 @@ final class VolumeOrders {
 
     private Optional<List<VolumeOrder>> orders = Optional.empty();
 
-    private record ImageOf(Id<Service> service) implements Memo.Key<TaskImage> {}
+    private record ServiceImageKey(Id<Service> service) implements Memo.Key<TaskImage> {}
 
     VolumeOrders(Id<Node> node) {
         this.node = node;
@@ -61,7 +61,7 @@ final class VolumeOrders {
     }
 
     /// Returns the orders in the order of their keys. Computes only those again that may have changed.
-    List<VolumeOrder> update(Orders.Common common) {
+    List<VolumeOrder> update(Orders.SharedInputs common) {
         View view = common.view();
         if (orders.isEmpty()) {
             outdated.addAll(byVolume.keySet());
@@ -89,7 +89,7 @@ final class VolumeOrders {
         return orders.get();
     }
 
-    private static List<VolumeOrder> compute(Volume volume, Id<Node> node, Orders.Common common) {
+    private static List<VolumeOrder> compute(Volume volume, Id<Node> node, Orders.SharedInputs common) {
         return Stream.of(
                         custody(volume, node, common).stream(),
                         reception(volume, node, common).stream(),
@@ -104,7 +104,7 @@ final class VolumeOrders {
                 .toList();
     }
 
-    private static Optional<VolumeOrder.Role> custody(Volume volume, Id<Node> node, Orders.Common common) {
+    private static Optional<VolumeOrder.Role> custody(Volume volume, Id<Node> node, Orders.SharedInputs common) {
         if (volume.isOwnedBy(node)) {
             return Optional.of(ownership(volume, common));
         }
@@ -119,7 +119,7 @@ final class VolumeOrders {
                         : new VolumeOrder.Release(previous.isMoved()));
     }
 
-    private static VolumeOrder.Own ownership(Volume volume, Orders.Common common) {
+    private static VolumeOrder.Own ownership(Volume volume, Orders.SharedInputs common) {
         View view = common.view();
         return new VolumeOrder.Own(
                 volume.condition().state(),
@@ -175,7 +175,7 @@ final class VolumeOrders {
                         .map(standby -> new VolumeOrder.DeleteStandby(standby.id())));
     }
 
-    private static VolumeOrder.Check check(Volume volume, Volume.Run run, Volume.Check check, Orders.Common common) {
+    private static VolumeOrder.Check check(Volume volume, Volume.Run run, Volume.Check check, Orders.SharedInputs common) {
         View view = common.view();
         Id<Node> node = volume.owner().orElseThrow();
         List<Assignment> writers =
@@ -218,7 +218,7 @@ final class VolumeOrders {
                 run.awaitsBudget());
     }
 
-    private static Optional<VolumeOrder.Role> reception(Volume volume, Id<Node> node, Orders.Common common) {
+    private static Optional<VolumeOrder.Role> reception(Volume volume, Id<Node> node, Orders.SharedInputs common) {
         return volume.transfer()
                 .filter(transfer ->
                         transfer.target().equals(node) && transfer.handover().isEmpty())
@@ -236,7 +236,7 @@ final class VolumeOrders {
     /// A volume without a command for loading, such as that of `restore --as`, borrows the services of the one that
     /// was saved.
     private static Optional<VolumeOrder.Trial> loading(
-            Volume volume, Volume.Backup backup, Id<Node> node, Orders.Common common) {
+            Volume volume, Volume.RestoreSource backup, Id<Node> node, Orders.SharedInputs common) {
         return Stream.of(volume.name(), backup.volume())
                 .map(name -> new VolumeOrder.Trial(
                         writers(name, service -> mayLoad(service, name, common.view()), node, common),
@@ -267,7 +267,7 @@ final class VolumeOrders {
     /// A task of each service that writes to the volume, or else of those that read it. Jobs would do their work
     /// again, so they come last.
     private static List<Assignment> writers(
-            String volume, Predicate<Service> isAdmitted, Id<Node> node, Orders.Common common) {
+            String volume, Predicate<Service> isAdmitted, Id<Node> node, Orders.SharedInputs common) {
         View view = common.view();
         NavigableMap<Integer, List<Task>> byRank = new TreeMap<>();
         for (Mounts.User user : view.mounts().usersOf(volume)) {
@@ -299,7 +299,7 @@ final class VolumeOrders {
                         new VolumeOrder.FromNode(owner.id(), owner.status().addr(), owner.transferPort()));
     }
 
-    private static VolumeOrder.Source source(Volume.Backup backup, View view) {
+    private static VolumeOrder.Source source(Volume.RestoreSource backup, View view) {
         return backup.repository().isEmpty()
                 ? new VolumeOrder.FromCopy(backup.volume())
                 : new VolumeOrder.FromBackup(
@@ -311,7 +311,7 @@ final class VolumeOrders {
                 .filter(service -> service.spec().taskTemplate().containerSpec().isPresent())
                 .map(service -> view.memo()
                         .get(
-                                new ImageOf(service.id()),
+                                new ServiceImageKey(service.id()),
                                 () -> TaskImage.of(service, view.revisions().require(service.revision()))))
                 .distinct()
                 .toList();

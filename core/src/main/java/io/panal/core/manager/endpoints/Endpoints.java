@@ -45,7 +45,7 @@ public final class Endpoints {
     ///
     /// @param view the state after the change
     /// @return the nodes whose orders may have changed; some may be there twice
-    public List<Id<Node>> changed(Map<Id<Network>, Touched> networks, View view) {
+    public List<Id<Node>> changed(Map<Id<Network>, NetworkChanges> networks, View view) {
         List<Id<Node>> concerned = new ArrayList<>();
         networks.forEach((id, touched) -> {
             Optional<Mesh> known = Optional.ofNullable(meshes.get(id));
@@ -84,12 +84,12 @@ public final class Endpoints {
 
     private NetworkOrders.Https https(View view) {
         if (https.isEmpty()) {
-            List<NetworkOrders.Served> served = Routes.hosts(view).keySet().stream()
+            List<NetworkOrders.ServedCertificate> served = Routes.hosts(view).keySet().stream()
                     .flatMap(host -> view
                             .certificates()
                             .find(new Id<>(host))
                             .flatMap(Certificate::issued)
-                            .map(issued -> new NetworkOrders.Served(host, issued.pem()))
+                            .map(issued -> new NetworkOrders.ServedCertificate(host, issued.pem()))
                             .stream())
                     .toList();
             List<String> tokens = view.certificates().all().stream()

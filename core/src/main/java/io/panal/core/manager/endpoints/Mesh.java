@@ -3,11 +3,11 @@ package io.panal.core.manager.endpoints;
 import io.panal.core.agent.NameScope;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.NetworkOrders.Backend;
-import io.panal.core.agent.NetworkOrders.Balanced;
-import io.panal.core.agent.NetworkOrders.Named;
+import io.panal.core.agent.NetworkOrders.BalancedService;
+import io.panal.core.agent.NetworkOrders.NamedAddress;
 import io.panal.core.agent.NetworkOrders.Overlay;
 import io.panal.core.agent.NetworkOrders.Peer;
-import io.panal.core.agent.Pages;
+import io.panal.core.agent.PagedList;
 import io.panal.core.agent.SharedList;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.turn.Quarantine;
@@ -49,24 +49,24 @@ import java.util.stream.Stream;
 final class Mesh {
     private static final int SHORT_ID = 12;
     private static final String MTU_OPTION = "com.docker.network.driver.mtu";
-    private static final Function<Balanced, Optional<Balanced>> ALL = Optional::of;
+    private static final Function<BalancedService, Optional<BalancedService>> ALL = Optional::of;
     private static final Function<Backend, Optional<Backend>> ALL_BACKENDS = Optional::of;
 
     /// An address, and the node that has it.
     ///
     /// @param succession orders the tasks of a slot that share the address: the successor has the highest
-    private record Place(Id<Node> node, Peer peer, Instant succession) {}
+    private record AddressLocation(Id<Node> node, Peer peer, Instant succession) {}
 
     /// A node has no peers on itself.
-    private record Beyond(Id<Node> node) implements Function<Place, Optional<Peer>> {
+    private record RemotePeerFilter(Id<Node> node) implements Function<AddressLocation, Optional<Peer>> {
         @Override
-        public Optional<Peer> apply(Place place) {
+        public Optional<Peer> apply(AddressLocation place) {
             return place.node().equals(node) ? Optional.empty() : Optional.of(place.peer());
         }
     }
 
     /// What a task, a guest or a node itself has in the network.
-    private record Member(Id<Node> node, List<Place> places) {}
+    private record Member(Id<Node> node, List<AddressLocation> places) {}
 
     private final Network network;
     private final Network unsealed;
@@ -81,15 +81,15 @@ final class Mesh {
     private final Map<Id<Service>, Backends> backends = new LinkedHashMap<>();
 
     private final Map<Id<Task>, Id<Service>> owners = new LinkedHashMap<>();
-    private Pages<Place> places = Pages.by(place -> place.peer().ip());
+    private PagedList<AddressLocation> places = PagedList.by(place -> place.peer().ip());
 
     /// The claims of tasks that may share their address with other tasks of their slot, by address.
-    private final Map<String, List<Place>> claims = new LinkedHashMap<>();
+    private final Map<String, List<AddressLocation>> claims = new LinkedHashMap<>();
 
-    private Pages<Balanced> services = Pages.by(service -> service.id().value());
-    private List<Named> named = List.of();
+    private PagedList<BalancedService> services = PagedList.by(service -> service.id().value());
+    private List<NamedAddress> named = List.of();
     /// The names of tasks that have started, and are not ready yet or are stopping.
-    private final NavigableMap<Id<Task>, Named> unready = new TreeMap<>();
+    private final NavigableMap<Id<Task>, NamedAddress> unready = new TreeMap<>();
 
     private boolean hasUnreadyChanged;
     private final Map<Id<Node>, Overlay> overlays = new LinkedHashMap<>();
@@ -97,7 +97,7 @@ final class Mesh {
     private static final class Backends {
         int tasks;
         final NavigableMap<String, Optional<Backend>> changes = new TreeMap<>();
-        private Pages<Backend> ready = Pages.by(Backend::task);
+        private PagedList<Backend> ready = PagedList.by(Backend::task);
 
         List<Backend> ready() {
             ready = ready.with(changes);
@@ -112,7 +112,7 @@ final class Mesh {
         this.unsealed = network.unsealed();
         String text = network.spec().options().getOrDefault(MTU_OPTION, "");
         this.mtu = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
-        Touched all = new Touched();
+        NetworkChanges all = new NetworkChanges();
         view.nodesIn(network.id()).forEach(node -> all.nodes().add(node.id()));
         view.tasksIn(network.id()).forEach(task -> all.tasks().add(task.id()));
         view.guestsIn(network.id()).forEach(guest -> all.guests().add(guest.id()));
@@ -158,7 +158,7 @@ final class Mesh {
                 ofNode.isEmpty() || ofNode.get().addresses().isEmpty()
                         ? ""
                         : ofNode.get().addresses().getFirst(),
-                new SharedList<>(places, new Beyond(node.id())),
+                new SharedList<>(places, new RemotePeerFilter(node.id())),
                 new SharedList<>(services, ALL),
                 named);
     }
@@ -168,7 +168,7 @@ final class Mesh {
     /// @param view its network is still [#network]
     /// @return the nodes whose orders may have changed; some may be there twice
     @SuppressWarnings("ReferenceEquality") // unchanged pages are the same object
-    List<Id<Node>> update(Touched touched, View view) {
+    List<Id<Node>> update(NetworkChanges touched, View view) {
         Map<Id<?>, Optional<Member>> next = new LinkedHashMap<>();
         Set<Id<Service>> concerned = new LinkedHashSet<>(touched.services());
         touched.nodes().forEach(id -> next.put(id, view.nodes().find(id).flatMap(this::member)));
@@ -180,11 +180,11 @@ final class Mesh {
                                 .find(id)
                                 .map(task -> quarantine.attempt(task.serviceId(), () -> follow(id, view, concerned)))
                                 .orElseGet(() -> follow(id, view, concerned))));
-        Pages<Place> previousPlaces = places;
-        Pages<Balanced> previousServices = services;
-        List<Named> previousNamed = named;
+        PagedList<AddressLocation> previousPlaces = places;
+        PagedList<BalancedService> previousServices = services;
+        List<NamedAddress> previousNamed = named;
         List<Id<Node>> moved = replace(next);
-        NavigableMap<String, Optional<Balanced>> balanced = new TreeMap<>();
+        NavigableMap<String, Optional<BalancedService>> balanced = new TreeMap<>();
         concerned.forEach(id -> balanced.put(id.value(), quarantine.attempt(id, () -> balanced(id, view))));
         services = services.with(balanced);
         named = touched.guests().isEmpty() && !hasUnreadyChanged ? named : named(view);
@@ -204,7 +204,7 @@ final class Mesh {
     private List<Id<Node>> replace(Map<Id<?>, Optional<Member>> next) {
         next.entrySet().removeIf(each -> each.getValue().equals(Optional.ofNullable(members.get(each.getKey()))));
         List<Id<Node>> moved = new ArrayList<>();
-        NavigableMap<String, Optional<Place>> changes = new TreeMap<>();
+        NavigableMap<String, Optional<AddressLocation>> changes = new TreeMap<>();
         for (Id<?> id : next.keySet()) {
             Optional.ofNullable(members.remove(id)).ifPresent(previous -> {
                 previous.places().forEach(place -> changes.put(place.peer().ip(), withdraw(place)));
@@ -222,34 +222,34 @@ final class Mesh {
         return moved;
     }
 
-    private static Place place(Node node, String address) {
-        return new Place(node.id(), new Peer(address, node.status().addr()), Instant.EPOCH);
+    private static AddressLocation place(Node node, String address) {
+        return new AddressLocation(node.id(), new Peer(address, node.status().addr()), Instant.EPOCH);
     }
 
-    private Place place(Task task, Node node, String address, View view) {
+    private AddressLocation place(Task task, Node node, String address, View view) {
         boolean mayShareAddress = !network.spec().ingress()
                 && view.revisionOf(task).spec().mounts().stream().anyMatch(VolumeUse::isNamedAndLocal);
         if (!mayShareAddress) {
             return place(node, address);
         }
         var peer = new Peer(address, node.status().addr(), task.id().value());
-        return new Place(
+        return new AddressLocation(
                 node.id(), peer, task.isDesired() ? Instant.MAX : task.meta().createdAt());
     }
 
     /// Adds a claim, and returns where its address is now.
-    private Optional<Place> claim(Place place) {
+    private Optional<AddressLocation> claim(AddressLocation place) {
         if (place.peer().task().isEmpty()) {
             return Optional.of(place);
         }
-        List<Place> rivals = claims.computeIfAbsent(place.peer().ip(), _ -> new ArrayList<>());
+        List<AddressLocation> rivals = claims.computeIfAbsent(place.peer().ip(), _ -> new ArrayList<>());
         rivals.add(place);
         return chooseOwner(rivals);
     }
 
     /// Removes a claim, and returns where its address is now.
-    private Optional<Place> withdraw(Place place) {
-        List<Place> rivals = claims.getOrDefault(place.peer().ip(), new ArrayList<>());
+    private Optional<AddressLocation> withdraw(AddressLocation place) {
+        List<AddressLocation> rivals = claims.getOrDefault(place.peer().ip(), new ArrayList<>());
         rivals.remove(place);
         if (rivals.isEmpty()) {
             claims.remove(place.peer().ip());
@@ -258,8 +258,8 @@ final class Mesh {
     }
 
     /// Gives an address to the successor's node. On that node a predecessor keeps the address until it has ended.
-    private static Optional<Place> chooseOwner(List<Place> rivals) {
-        Comparator<Place> order = Comparator.comparing(Place::succession)
+    private static Optional<AddressLocation> chooseOwner(List<AddressLocation> rivals) {
+        Comparator<AddressLocation> order = Comparator.comparing(AddressLocation::succession)
                 .thenComparing(place -> place.peer().task());
         return rivals.stream()
                 .max(order)
@@ -286,10 +286,10 @@ final class Mesh {
                 .map(node -> new Member(node.id(), List.of(place(node, address(guest.attachment())))));
     }
 
-    private List<Named> named(View view) {
-        Stream<Named> guests = view.guestsIn(network.id()).stream()
+    private List<NamedAddress> named(View view) {
+        Stream<NamedAddress> guests = view.guestsIn(network.id()).stream()
                 .filter(guest -> members.containsKey(guest.id()))
-                .map(guest -> new Named(
+                .map(guest -> new NamedAddress(
                         address(guest.attachment()),
                         guest.attachment().aliases(),
                         lacksIpv6(guest.attachment()),
@@ -309,7 +309,7 @@ final class Mesh {
         Attachments.aliases(service.spec(), network).forEach(alias -> names.add(NetworkOrders.ALL_TASKS + alias));
         // Without a chosen host name, most tasks are ready with their next report, so that is awaited.
         if (task.status().hasProcess() || hostname(service, task, view).isPresent()) {
-            unready.put(task.id(), new Named(address(attachment), names, lacksIpv6(attachment), scope(service)));
+            unready.put(task.id(), new NamedAddress(address(attachment), names, lacksIpv6(attachment), scope(service)));
             hasUnreadyChanged = true;
         }
     }
@@ -396,7 +396,7 @@ final class Mesh {
     }
 
     /// A service in this network; empty if it has no name, address, task or route here.
-    private Optional<Balanced> balanced(Id<Service> id, View view) {
+    private Optional<BalancedService> balanced(Id<Service> id, View view) {
         return view.services()
                 .find(id)
                 .map(service -> balanced(
@@ -416,7 +416,7 @@ final class Mesh {
                 && Attachments.namedBy(service.spec(), view).contains(network.id());
     }
 
-    private Balanced balanced(Service service, List<Route> routes, View view) {
+    private BalancedService balanced(Service service, List<Route> routes, View view) {
         String vip = service.endpoint().virtualIps().stream()
                 .filter(virtual -> virtual.networkId().equals(network.id()))
                 .map(virtual -> bare(virtual.addr()))
@@ -434,7 +434,7 @@ final class Mesh {
         List<Integer> authPorts = network.spec().ingress() ? Routes.authPorts(service.spec(), view) : List.of();
         boolean awaitsTask =
                 !(routes.isEmpty() && authPorts.isEmpty()) && ready.isEmpty() && RoutedTasks.isReplacing(service, view);
-        return new Balanced(
+        return new BalancedService(
                 service.id(),
                 service.spec().name(),
                 aliases,
@@ -449,7 +449,7 @@ final class Mesh {
                         : service.spec()
                                 .scalePolicy()
                                 .filter(ScalePolicy::countsRequests)
-                                .map(policy -> new NetworkOrders.Counted(policy.maySleep() && !service.isStopped())),
+                                .map(policy -> new NetworkOrders.RequestCounting(policy.maySleep() && !service.isStopped())),
                 scope(service),
                 network.spec().ingress() ? List.of() : SlotNames.of(service, view));
     }

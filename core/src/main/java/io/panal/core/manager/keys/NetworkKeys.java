@@ -2,7 +2,7 @@ package io.panal.core.manager.keys;
 
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Network;
-import io.panal.core.model.Network.Sealing;
+import io.panal.core.model.Network.KeyRing;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,14 +14,14 @@ public final class NetworkKeys {
     private NetworkKeys() {}
 
     /// Nodes get no orders for an encrypted network before it has keys.
-    public static void reconcile(Turn turn, Secrets secrets) {
+    public static void reconcile(Turn turn, KeySequence secrets) {
         for (Network network : List.copyOf(turn.view().networks().all())) {
             if (!network.isEncrypted()) {
                 continue;
             }
-            Optional<Sealing> present = network.sealing();
+            Optional<KeyRing> present = network.sealing();
             if (present.isEmpty()) {
-                turn.put(network.sealedWith(Sealing.begun(secrets.next(), secrets.next(), turn.now())));
+                turn.put(network.sealedWith(KeyRing.begun(secrets.next(), secrets.next(), turn.now())));
             } else if (!present.get().since().plus(turn.limits().keyPeriod()).isAfter(turn.now())
                     && turn.takes(network)) {
                 turn.put(network.sealedWith(present.get().rotated(secrets.next(), turn.now())));

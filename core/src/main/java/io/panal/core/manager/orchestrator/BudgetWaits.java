@@ -1,7 +1,7 @@
 package io.panal.core.manager.orchestrator;
 
 import io.panal.core.manager.scheduler.DisruptionBudget;
-import io.panal.core.manager.scheduler.DisruptionBudget.Absence;
+import io.panal.core.manager.scheduler.DisruptionBudget.UnavailableMember;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -24,7 +24,7 @@ public final class BudgetWaits {
     private static final int LISTED_MAX = 20;
 
     /// What would take a task away.
-    public enum Work {
+    public enum DisruptionKind {
         DRAIN,
         MOVE,
         BACKUP,
@@ -34,7 +34,7 @@ public final class BudgetWaits {
 
     /// @param subject such as `the drain of server-2`
     /// @param since the time stamp at which the work was asked for; the epoch if the state does not tell
-    public record Wait(Work work, Task task, String subject, Instant since, Absence awaited) {
+    public record Wait(DisruptionKind work, Task task, String subject, Instant since, UnavailableMember awaited) {
         public String sentence() {
             return subject + " waits for " + awaited.phrase();
         }
@@ -62,16 +62,16 @@ public final class BudgetWaits {
     public static List<Wait> at(Instant now, Service service, View view) {
         var budget = DisruptionBudget.at(now, service, view);
         var placement = new Placement(view);
-        var outdated = new Outdated(view, service);
+        var outdated = new OutdatedTasks(view, service);
         Map<String, Wait> waits = new LinkedHashMap<>();
         for (Task task : view.tasksOf(service.id())) {
-            Optional<Absence> awaited = waits.size() < LISTED_MAX ? budget.obstacle(task) : Optional.empty();
+            Optional<UnavailableMember> awaited = waits.size() < LISTED_MAX ? budget.obstacle(task) : Optional.empty();
             List<Wait> found = new ArrayList<>();
             if (awaited.isPresent()) {
                 found.addAll(ofVolumes(task, awaited.get(), view));
                 ofNode(task, awaited.get(), placement, view).ifPresent(found::add);
                 ofRebalance(task, awaited.get(), service, view).ifPresent(found::add);
-                if (Updater.isUnderWay(service) && outdated.is(task) && !Pulls.isAwaited(task, service, view)) {
+                if (Updater.isUnderWay(service) && outdated.is(task) && !UpdatePrePulls.isAwaited(task, service, view)) {
                     found.add(
                             ofUpdate(task, awaited.get(), service.updateStatus().orElseThrow()));
                 }
@@ -91,7 +91,7 @@ public final class BudgetWaits {
         List<Task> tasks = VolumeClaims.mounting(volume, view);
         return view.servicesMounting(volume.name()).stream()
                 .flatMap(service -> of(service, view).stream())
-                .filter(wait -> (wait.work() == Work.MOVE || wait.work() == Work.BACKUP) && tasks.contains(wait.task()))
+                .filter(wait -> (wait.work() == DisruptionKind.MOVE || wait.work() == DisruptionKind.BACKUP) && tasks.contains(wait.task()))
                 .map(wait -> wait.awaited().phrase())
                 .findFirst();
     }
@@ -114,39 +114,39 @@ public final class BudgetWaits {
         return volume.pausingBackup().filter(Volume.Run::awaitsBudget);
     }
 
-    private static List<Wait> ofVolumes(Task task, Absence awaited, View view) {
+    private static List<Wait> ofVolumes(Task task, UnavailableMember awaited, View view) {
         List<Wait> waits = new ArrayList<>();
         for (Volume volume : VolumeClaims.of(task, view)) {
             if (isCopied(volume)) {
-                waits.add(new Wait(Work.MOVE, task, "the move of volume " + volume.name(), Instant.EPOCH, awaited));
+                waits.add(new Wait(DisruptionKind.MOVE, task, "the move of volume " + volume.name(), Instant.EPOCH, awaited));
             }
             waitingBackup(volume)
                     .ifPresent(run -> waits.add(new Wait(
-                            Work.BACKUP, task, "the backup of volume " + volume.name(), run.startedAt(), awaited)));
+                            DisruptionKind.BACKUP, task, "the backup of volume " + volume.name(), run.startedAt(), awaited)));
         }
         return waits;
     }
 
-    private static Optional<Wait> ofNode(Task task, Absence awaited, Placement placement, View view) {
+    private static Optional<Wait> ofNode(Task task, UnavailableMember awaited, Placement placement, View view) {
         if (!placement.isMisplaced(task)) {
             return Optional.empty();
         }
         Node node = view.nodes().require(task.nodeId().orElseThrow());
         String subject =
                 node.spec().availability() == Node.Availability.DRAIN ? "the drain of " : "the move away from ";
-        return Optional.of(new Wait(Work.DRAIN, task, subject + node.hostname(), Instant.EPOCH, awaited));
+        return Optional.of(new Wait(DisruptionKind.DRAIN, task, subject + node.hostname(), Instant.EPOCH, awaited));
     }
 
-    private static Optional<Wait> ofRebalance(Task task, Absence awaited, Service service, View view) {
+    private static Optional<Wait> ofRebalance(Task task, UnavailableMember awaited, Service service, View view) {
         return service.rebalanceUnderWay()
                 .filter(rebalance -> VolumeClaims.of(task, view).isEmpty()
                         && rebalance.moves().stream()
                                 .anyMatch(move -> move.task().equals(task.id())))
-                .map(rebalance -> new Wait(Work.REBALANCE, task, "the rebalance", rebalance.startedAt(), awaited));
+                .map(rebalance -> new Wait(DisruptionKind.REBALANCE, task, "the rebalance", rebalance.startedAt(), awaited));
     }
 
-    private static Wait ofUpdate(Task task, Absence awaited, Service.UpdateStatus status) {
+    private static Wait ofUpdate(Task task, UnavailableMember awaited, Service.UpdateStatus status) {
         String subject = status.state() == Service.UpdateState.UPDATING ? "the update" : "the rollback";
-        return new Wait(Work.UPDATE, task, subject, status.startedAt().orElse(Instant.EPOCH), awaited);
+        return new Wait(DisruptionKind.UPDATE, task, subject, status.startedAt().orElse(Instant.EPOCH), awaited);
     }
 }

@@ -29,7 +29,7 @@ import java.util.TreeSet;
 /// each other.
 public final class Dependencies {
     /// @param missing such as `to be created`
-    public record Awaited(String service, String missing) {
+    public record UnmetDependency(String service, String missing) {
         String sentence() {
             return "waits for service " + service + " " + missing;
         }
@@ -47,7 +47,7 @@ public final class Dependencies {
     public static NavigableSet<Id<Task>> hold(Turn turn) {
         View view = turn.view();
         NavigableSet<Id<Task>> held = new TreeSet<>();
-        Preparation preparation = new Preparation(view);
+        PreStartHooks preparation = new PreStartHooks(view);
         NavigableMap<Task.Origin, Optional<String>> reasons = new TreeMap<>(BY_RUN);
         for (Task task : turn.waiting()) {
             if (!turn.attends(task.serviceId())) {
@@ -57,7 +57,7 @@ public final class Dependencies {
                     ? Optional.empty()
                     : reasons.computeIfAbsent(
                                     task.origin(),
-                                    origin -> awaited(origin, view).map(Awaited::sentence))
+                                    origin -> awaited(origin, view).map(UnmetDependency::sentence))
                             .or(() -> preparation.awaited(task));
             reason.ifPresent(text -> {
                 held.add(task.id());
@@ -80,11 +80,11 @@ public final class Dependencies {
     }
 
     /// What new tasks of the service would wait for.
-    public static Optional<Awaited> awaited(Service service, View view) {
+    public static Optional<UnmetDependency> awaited(Service service, View view) {
         return awaited(new Task.Origin(service.id(), 0, service.revision(), Jobs.iteration(service)), view);
     }
 
-    private static Optional<Awaited> awaited(Task.Origin origin, View view) {
+    private static Optional<UnmetDependency> awaited(Task.Origin origin, View view) {
         Map<String, Dependency> required = view.services()
                 .find(origin.serviceId())
                 .map(service -> service.spec().extensions().dependsOn())
@@ -115,16 +115,16 @@ public final class Dependencies {
                         .isPresent();
     }
 
-    private static Optional<Awaited> unmet(Service asker, String name, Dependency required, View view) {
+    private static Optional<UnmetDependency> unmet(Service asker, String name, Dependency required, View view) {
         Optional<Service> service = ServiceBindings.find(asker, name, view);
         if (service.isEmpty()) {
-            return required.isRequired() ? Optional.of(new Awaited(name, "to be created")) : Optional.empty();
+            return required.isRequired() ? Optional.of(new UnmetDependency(name, "to be created")) : Optional.empty();
         }
-        Attainment attainment = Attainment.of(service.get(), view);
+        DependencyProgress attainment = DependencyProgress.of(service.get(), view);
         // A dependency that is not required is awaited only as long as it may still succeed.
         return !required.isRequired() && attainment.failure().isPresent()
                 ? Optional.empty()
-                : attainment.missing(required.condition()).map(missing -> new Awaited(name, missing));
+                : attainment.missing(required.condition()).map(missing -> new UnmetDependency(name, missing));
     }
 
     /// Whether updates of other services restart this one's tasks.

@@ -11,7 +11,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Settings;
 import io.panal.core.model.StackRecord;
-import io.panal.core.model.StackRecord.Judgement;
+import io.panal.core.model.StackRecord.Outcome;
 import io.panal.core.model.StackRecord.Member;
 import io.panal.core.model.StackRecord.Need;
 import io.panal.core.model.StackRecord.StackRelease;
@@ -98,13 +98,13 @@ public record HistoryWriter(String stack, Turn turn) {
         Optional<StackRelease> last = history().releases().stream().findFirst();
         last.filter(release -> release.judgement().isOpen())
                 .ifPresent(release -> put(
-                        release.withJudgement(Verdicts.of(release, before, turn).closed())));
+                        release.withJudgement(ReleaseVerdicts.of(release, before, turn).closed())));
         put(new StackRelease(
                 last.map(StackRelease::number).orElse(0) + 1,
                 new StackRecord.Origin(stack, run.id(), run.caller(), turn.now(), returnsTo),
                 record(turn.view().servicesOfStack(stack)),
                 List.of(),
-                Judgement.PENDING));
+                Outcome.PENDING));
         trim();
     }
 

@@ -141,11 +141,11 @@ final class Jobs {
         if (began.isEmpty()) {
             return plan.plan();
         }
-        for (Node node : Global.eligible(service, nodes, turn.view())) {
+        for (Node node : GlobalOrchestrator.eligible(service, nodes, turn.view())) {
             Slot.Key key = Slot.Key.on(node, present);
             Optional<Slot> slot = Optional.ofNullable(slots.get(key));
             boolean isServed =
-                    slot.filter(known -> Global.isServed(known, restarts)).isPresent();
+                    slot.filter(known -> GlobalOrchestrator.isServed(known, restarts)).isPresent();
             if (!isServed && !node.meta().createdAt().isAfter(began.get()) && plan.hasRoom()) {
                 plan.put(Tasks.inSlot(turn, service, key, slot.isEmpty() ? TaskState.COMPLETE : TaskState.READY));
             }
@@ -171,7 +171,7 @@ final class Jobs {
         if (overlap.isPresent()) {
             giveUp(previous, plan);
         } else {
-            Replicated.close(previous, plan);
+            ReplicatedOrchestrator.close(previous, plan);
         }
         NavigableMap<Long, NavigableMap<Slot.Key, Slot>> slots = new TreeMap<>();
         ongoing.forEach((iteration, tasks) -> slots.put(iteration, Slot.of(tasks)));

@@ -1,7 +1,7 @@
 package io.panal.core.manager.orchestrator;
 
 import io.panal.core.decision.Decision;
-import io.panal.core.manager.scheduler.Balance;
+import io.panal.core.manager.scheduler.RebalancePlanner;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.Scheduler;
 import io.panal.core.manager.turn.Plan;
@@ -56,7 +56,7 @@ public final class Rebalancer {
     /// What a rebalance would do.
     ///
     /// @param staying why tasks of a service stay where they are, whether or not they are well placed
-    public record Proposal(Balance.Moves moves, NavigableMap<Id<Service>, String> staying) {}
+    public record Proposal(RebalancePlanner.Moves moves, NavigableMap<Id<Service>, String> staying) {}
 
     private Rebalancer(Service service, Rebalance rebalance, Turn turn) {
         this.service = service;
@@ -68,7 +68,7 @@ public final class Rebalancer {
             moves.put(move.slot(), move);
             leaving.add(move.task());
         }
-        this.updater = new Updater(service, turn, new Outdated(view, service, leaving), plan);
+        this.updater = new Updater(service, turn, new OutdatedTasks(view, service, leaving), plan);
     }
 
     /// @param named the services whose tasks may move; empty for all
@@ -94,7 +94,7 @@ public final class Rebalancer {
                         service.id(), "it is pinned to its volumes; `panal volume move` moves a volume with its tasks");
             }
         }
-        return new Proposal(Balance.of(movable, view), staying);
+        return new Proposal(RebalancePlanner.of(movable, view), staying);
     }
 
     private static Stream<Task> settled(Service service, View view) {
@@ -133,7 +133,7 @@ public final class Rebalancer {
         List<Task> tasks = settled(service, view).toList();
         List<Task> movable =
                 tasks.stream().filter(task -> movesUnasked(task, view)).toList();
-        List<Rebalance.Move> moves = Balance.spreading(service, movable, view).stream()
+        List<Rebalance.Move> moves = RebalancePlanner.spreading(service, movable, view).stream()
                 .filter(move -> !wasTried(move.to(), service, turn))
                 .toList();
         if (moves.isEmpty() || tasks.stream().anyMatch(task -> isMoving(task, view))) {
@@ -191,7 +191,7 @@ public final class Rebalancer {
             return Optional.of("its update has not completed");
         }
         return Dependencies.awaited(service, view)
-                .map(Dependencies.Awaited::sentence)
+                .map(Dependencies.UnmetDependency::sentence)
                 .map(reason -> "new tasks would not start: " + reason);
     }
 
@@ -224,10 +224,10 @@ public final class Rebalancer {
     private void advance(List<Slot> slots) {
         UpdateConfig rules = service.spec().updateConfig().orElse(ServiceSpec.DEFAULT_UPDATE);
         Duration monitor = Updater.monitor(rules);
-        List<Updater.Progress> tried = new ArrayList<>();
+        List<Updater.SlotProgress> tried = new ArrayList<>();
         List<Slot> left = new ArrayList<>();
         for (Slot slot : slots) {
-            Updater.Progress progress = updater.progressOf(slot, rebalance.startedAt());
+            Updater.SlotProgress progress = updater.progressOf(slot, rebalance.startedAt());
             if (progress.attempt().isPresent()) {
                 tried.add(progress);
             } else if (canMove(slot)) {
@@ -245,7 +245,7 @@ public final class Rebalancer {
                 .or(() -> slots.stream().flatMap(this::failedMoves).findFirst())
                 .or(() -> left.isEmpty()
                         ? Optional.empty()
-                        : Dependencies.awaited(service, view).map(Dependencies.Awaited::sentence));
+                        : Dependencies.awaited(service, view).map(Dependencies.UnmetDependency::sentence));
         if (failure.isPresent() || (left.isEmpty() && updater.busy(tried, monitor) == 0)) {
             end(
                     slots,

@@ -142,7 +142,7 @@ final class Restarts {
             start = startWithOthers(
                     service, turn.now().plus(delay(policyOf(lost), Math.min(crashes, MEMBER_CRASHES_MAX))));
         }
-        Task replacement = Pulls.keepsRevision(lost, service, view)
+        Task replacement = UpdatePrePulls.keepsRevision(lost, service, view)
                 ? Tasks.like(lost, turn)
                 : Tasks.inSlot(turn, service, slot.key(), TaskState.READY);
         plan.put(replacement.startingAfter(start).restartedAt(history(service, lost), crashes));
@@ -205,7 +205,7 @@ final class Restarts {
         Instant end = lost.isEnded() ? turn.dated(lost.status().timestamp()) : turn.now();
         boolean wasStable = lost.pace()
                 .runningSince()
-                .filter(begin -> !turn.dated(begin).plus(Task.Pace.STABLE_RUN).isAfter(end))
+                .filter(begin -> !turn.dated(begin).plus(Task.Timing.STABLE_RUN).isAfter(end))
                 .isPresent();
         if (wasStable || !lost.origin().revision().equals(service.revision())) {
             return 0;

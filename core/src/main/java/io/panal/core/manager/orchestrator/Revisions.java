@@ -20,11 +20,11 @@ public final class Revisions {
     /// What a request says about getting a spec's image. An empty text keeps what the service has.
     ///
     /// @param managerDigest the image's digest, as in [Revision]
-    public record Access(String registryAuth, String managerDigest) {
-        static final Access UNCHANGED = new Access("", "");
+    public record ImageAccess(String registryAuth, String managerDigest) {
+        static final ImageAccess UNCHANGED = new ImageAccess("", "");
     }
 
-    public static Choice forSpec(Id<Service> service, ServiceSpec spec, Access access, Turn turn) {
+    public static Choice forSpec(Id<Service> service, ServiceSpec spec, ImageAccess access, Turn turn) {
         View view = turn.view();
         Optional<Revision> known = view.revisionsOf(service).stream()
                 .filter(revision -> revision.serves(spec))

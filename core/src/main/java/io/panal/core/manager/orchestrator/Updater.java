@@ -2,7 +2,7 @@ package io.panal.core.manager.orchestrator;
 
 import io.panal.core.decision.Decision;
 import io.panal.core.manager.scheduler.DisruptionBudget;
-import io.panal.core.manager.scheduler.Succession;
+import io.panal.core.manager.scheduler.PredecessorPlacement;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Cluster;
@@ -41,7 +41,7 @@ final class Updater {
     private final Service service;
     private final View view;
     private final Turn turn;
-    private final Outdated outdated;
+    private final OutdatedTasks outdated;
     private final Plan.Builder plan;
     private final DisruptionBudget budget;
 
@@ -53,7 +53,7 @@ final class Updater {
     /// @param served whether a task of the old spec was running in the slot; if so, a new task that waits for a
     ///     node counts against the parallelism
     /// @param attempt the first task that the update created in the slot; empty before that
-    record Progress(Slot slot, boolean dirty, boolean served, Optional<Task> attempt) {
+    record SlotProgress(Slot slot, boolean dirty, boolean served, Optional<Task> attempt) {
         /// Whether the slot's task waits for a node.
         boolean isOpen() {
             return !slot.desired().isEmpty() && slot.desired().stream().noneMatch(Task::isAssigned);
@@ -61,11 +61,11 @@ final class Updater {
     }
 
     private Updater(Service service, Turn turn) {
-        this(service, turn, new Outdated(turn.view(), service), turn.plan());
+        this(service, turn, new OutdatedTasks(turn.view(), service), turn.plan());
     }
 
     /// The [Rebalancer] uses the same rules for the tasks that it moves.
-    Updater(Service service, Turn turn, Outdated outdated, Plan.Builder plan) {
+    Updater(Service service, Turn turn, OutdatedTasks outdated, Plan.Builder plan) {
         this.service = service;
         this.view = turn.view();
         this.turn = turn;
@@ -182,7 +182,7 @@ final class Updater {
         if (refused.isPresent() && plan.hasRoom()) {
             slot.desired().stream()
                     .filter(outdated::is)
-                    .filter(old -> Succession.needsPlaceOf(old, refused.get(), view))
+                    .filter(old -> PredecessorPlacement.needsPlaceOf(old, refused.get(), view))
                     .forEach(this::stop);
         }
     }
@@ -196,7 +196,7 @@ final class Updater {
     }
 
     /// A member that is not ready waits for nobody: the others may need it to become ready themselves.
-    private boolean isMissingMember(Progress progress) {
+    private boolean isMissingMember(SlotProgress progress) {
         return service.spec().maxUnavailable().isPresent()
                 && progress.slot().desired().stream().noneMatch(budget::protects);
     }
@@ -221,7 +221,7 @@ final class Updater {
                         .noneMatch(task -> !outdated.is(task) && task.status().state() == TaskState.RUNNING);
     }
 
-    Progress progressOf(Slot slot, Instant since) {
+    SlotProgress progressOf(Slot slot, Instant since) {
         Optional<Task> attempt = Optional.empty();
         // A service that was woken for this update has no old tasks.
         boolean isBehind = service.scaling()
@@ -240,23 +240,23 @@ final class Updater {
                 break;
             }
         }
-        return new Progress(slot, isDirty(slot), isServed, attempt);
+        return new SlotProgress(slot, isDirty(slot), isServed, attempt);
     }
 
     /// A node repeats a failed pull while the update goes on. If that succeeds, the slot gets another turn.
     private boolean isStillRefused(Slot slot, Task rejection) {
         return rejection.origin().revision().equals(service.revision())
                 && slot.desired().stream()
-                        .anyMatch(old -> Pulls.failure(old, service, view).isPresent());
+                        .anyMatch(old -> UpdatePrePulls.failure(old, service, view).isPresent());
     }
 
     private void advance(Collection<Slot> slots, UpdateStatus status) {
         Instant since = status.startedAt().orElse(Instant.EPOCH);
         UpdateConfig configuration = configuration(service, status.state(), view);
-        List<Progress> tried = new ArrayList<>();
-        List<Progress> left = new ArrayList<>();
-        List<Progress> all = slots.stream().map(slot -> progressOf(slot, since)).toList();
-        for (Progress progress : all) {
+        List<SlotProgress> tried = new ArrayList<>();
+        List<SlotProgress> left = new ArrayList<>();
+        List<SlotProgress> all = slots.stream().map(slot -> progressOf(slot, since)).toList();
+        for (SlotProgress progress : all) {
             if (progress.attempt().isPresent()) {
                 tried.add(progress);
             } else if (progress.dirty()) {
@@ -295,7 +295,7 @@ final class Updater {
         return isUnseen;
     }
 
-    private void file(Progress progress, UpdateConfig configuration) {
+    private void file(SlotProgress progress, UpdateConfig configuration) {
         Slot.Key key = progress.slot().key();
         if (progress.slot().desired().size() > 1) {
             others.watch(key);
@@ -325,7 +325,7 @@ final class Updater {
     /// The last task that has failed, if so many have that the failure action applies.
     ///
     /// @param total the slots that have been or will be tried
-    Optional<Task> decisiveFailure(UpdateConfig configuration, List<Progress> tried, int total) {
+    Optional<Task> decisiveFailure(UpdateConfig configuration, List<SlotProgress> tried, int total) {
         Duration monitor = monitor(configuration);
         List<Task> failed = tried.stream()
                 .flatMap(progress -> progress.attempt().stream())
@@ -352,17 +352,17 @@ final class Updater {
                         .isEmpty();
     }
 
-    private void proceed(UpdateConfig configuration, UpdateStatus status, List<Progress> tried, List<Progress> left) {
+    private void proceed(UpdateConfig configuration, UpdateStatus status, List<SlotProgress> tried, List<SlotProgress> left) {
         long atOnce = configuration.parallelism() == 0 ? Long.MAX_VALUE : configuration.parallelism();
         Duration delay = configuration.delay().orElse(Duration.ZERO);
         long busy = busy(tried, delay);
         // Slots whose old tasks wait for a node come first. Otherwise these old tasks would take the place of new
         // ones.
-        left.sort(Comparator.comparing(Progress::isOpen)
+        left.sort(Comparator.comparing(SlotProgress::isOpen)
                 .thenComparing(this::isMissingMember)
                 .reversed());
         boolean isHeld = !left.isEmpty() && isHeld(status);
-        for (Progress progress : left) {
+        for (SlotProgress progress : left) {
             if (!plan.hasRoom() || (busy >= atOnce && !isMissingMember(progress)) || (isHeld && !progress.isOpen())) {
                 return;
             }
@@ -380,20 +380,20 @@ final class Updater {
     /// Whether the slot's old task must go on for now. A failed pull becomes the slot's attempt.
     private boolean lacksImages(Slot slot, Service updating) {
         for (Task old : slot.desired()) {
-            Optional<TaskStatus.Pull> failure = Pulls.failure(old, updating, view);
+            Optional<TaskStatus.Pull> failure = UpdatePrePulls.failure(old, updating, view);
             if (failure.isPresent()) {
-                plan.put(Pulls.rejection(old, failure.get(), updating, turn));
+                plan.put(UpdatePrePulls.rejection(old, failure.get(), updating, turn));
                 plan.askAt(turn.now());
                 return true;
             }
         }
-        return slot.desired().stream().anyMatch(old -> Pulls.isAwaited(old, updating, view));
+        return slot.desired().stream().anyMatch(old -> UpdatePrePulls.isAwaited(old, updating, view));
     }
 
     /// Whether new tasks would have to wait for other services. The old tasks then continue, and the update's
     /// message says why.
     private boolean isHeld(UpdateStatus status) {
-        Optional<String> awaited = Dependencies.awaited(service, view).map(Dependencies.Awaited::sentence);
+        Optional<String> awaited = Dependencies.awaited(service, view).map(Dependencies.UnmetDependency::sentence);
         String said = awaited.orElse(status.isHeld() ? "update in progress" : status.message());
         if (!said.equals(status.message()) || status.isHeld() != awaited.isPresent()) {
             plan.put(service.updating(new UpdateStatus(
@@ -405,11 +405,11 @@ final class Updater {
 
     /// How many slots count against the parallelism. If the cluster has no room for all replicas, as many tasks
     /// may wait for a node as before the update.
-    long busy(List<Progress> tried, Duration delay) {
+    long busy(List<SlotProgress> tried, Duration delay) {
         long waiting = 0;
         long waitedBefore = others.unserved();
         long starting = 0;
-        for (Progress progress : tried) {
+        for (SlotProgress progress : tried) {
             Task attempt = progress.attempt().orElseThrow();
             waitedBefore += progress.served() ? 0 : 1;
             if (isWaiting(attempt)) {
@@ -474,7 +474,7 @@ final class Updater {
         return true;
     }
 
-    private void finish(UpdateStatus status, List<Progress> tried, Duration monitor) {
+    private void finish(UpdateStatus status, List<SlotProgress> tried, Duration monitor) {
         Instant monitored = others.lastSettled().plus(monitor);
         if (monitored.isAfter(turn.now())) {
             plan.askAt(monitored);
@@ -494,13 +494,13 @@ final class Updater {
 
     /// Other tasks may release resources that a waiting task needs. A port that another replica uses on every
     /// suitable node does not become free.
-    private boolean isRoomAwaited(List<Progress> tried) {
+    private boolean isRoomAwaited(List<SlotProgress> tried) {
         return service.spec().hostPorts().isEmpty()
                 && tried.stream()
                         .anyMatch(progress -> isWaiting(progress.attempt().orElseThrow()));
     }
 
-    private boolean isAwaited(Progress progress) {
+    private boolean isAwaited(SlotProgress progress) {
         return progress.attempt().orElseThrow().status().isFailedPull()
                 || progress.slot().desired().stream().anyMatch(task -> !outdated.is(task));
     }
@@ -527,7 +527,7 @@ final class Updater {
         Optional<String> refusal = target.flatMap(earlier -> RollbackChecks.refusal(earlier, view, turn.unclaimed()));
         if (target.isPresent() && refusal.isEmpty()) {
             ServiceSpec previous = service.previousSpec().orElseThrow();
-            Revisions.Choice choice = Revisions.forSpec(service.id(), previous, Revisions.Access.UNCHANGED, turn);
+            Revisions.Choice choice = Revisions.forSpec(service.id(), previous, Revisions.ImageAccess.UNCHANGED, turn);
             choice.fresh().ifPresent(plan::put);
             plan.put(service.rolledBack(
                     previous,

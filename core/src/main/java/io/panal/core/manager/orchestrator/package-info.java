@@ -1,5 +1,5 @@
 /// Decides how many tasks each service has, and with which revision: replicas, restarts, updates and jobs. Start
-/// at [Services]; [Updater] handles updates, and [Restarts] replaces tasks that have ended.
+/// at [ServiceReconciler]; [Updater] handles updates, and [Restarts] replaces tasks that have ended.
 ///
 /// **Invariant:** decisions depend only on the state and the time. This package does not choose nodes.
 @NullMarked

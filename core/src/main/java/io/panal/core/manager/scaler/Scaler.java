@@ -29,7 +29,7 @@ public final class Scaler {
     private static final String ANONYMOUS_FILES =
             "sleep would delete the files of its anonymous volume; mount a named volume or a tmpfs there";
 
-    private record Heard(LoadReport report, Instant at) {
+    private record ReceivedReport(LoadReport report, Instant at) {
         boolean isFresh(View view, Instant now) {
             return at.plus(LoadReport.period(view.nodes().size()).multipliedBy(PERIODS_MISSED))
                     .isAfter(now);
@@ -37,7 +37,7 @@ public final class Scaler {
     }
 
     /// The last report of a silent node counts until it is down.
-    private final Map<Id<Node>, Heard> heard = new LinkedHashMap<>();
+    private final Map<Id<Node>, ReceivedReport> heard = new LinkedHashMap<>();
     private final Map<Id<Service>, LoadWindow> windows = new LinkedHashMap<>();
     private final Map<Id<Service>, LoadHistory> histories = new LinkedHashMap<>();
 
@@ -54,7 +54,7 @@ public final class Scaler {
     }
 
     public void reported(Id<Node> node, LoadReport report, View view, Instant now) {
-        heard.put(node, new Heard(report, now));
+        heard.put(node, new ReceivedReport(report, now));
         for (String name : report.requests().keySet()) {
             Id<Service> id = new Id<>(name);
             Optional.ofNullable(windows.get(id)).ifPresent(window -> window.used(now));

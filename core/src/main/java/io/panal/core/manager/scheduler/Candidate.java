@@ -35,7 +35,7 @@ final class Candidate {
         this.replicas = replicas;
     }
 
-    static Candidate of(Node node, Need need, View view) {
+    static Candidate of(Node node, PlacementRequirements need, View view) {
         return new Candidate(node, view.loads().of(node.id()), 0, view.loads().share(need.service(), node.id()));
     }
 
@@ -47,35 +47,35 @@ final class Candidate {
         return replicas;
     }
 
-    void place(Need need) {
+    void place(PlacementRequirements need) {
         replicas++;
         load = load.moved(need.reserved(), 1, 1);
     }
 
     /// The first reason why the node cannot accept a task; empty if it can.
-    Optional<Refusal> refusal(Need need) {
+    Optional<NodeRejection> refusal(PlacementRequirements need) {
         if (!Filters.takesTasks(node)) {
-            return Optional.of(Refusal.NOT_AVAILABLE);
+            return Optional.of(NodeRejection.NOT_AVAILABLE);
         }
         if (!hasRoom(need.reserved())) {
-            return Optional.of(Refusal.RESOURCES);
+            return Optional.of(NodeRejection.RESOURCES);
         }
         if (!Filters.hasPlugins(need.revision().spec(), node)) {
-            return Optional.of(Refusal.PLUGIN);
+            return Optional.of(NodeRejection.PLUGIN);
         }
         if (!Constraint.allMatch(need.constraints(), node)) {
-            return Optional.of(Refusal.CONSTRAINTS);
+            return Optional.of(NodeRejection.CONSTRAINTS);
         }
         if (!Filters.runsOn(need.revision().spec(), node)) {
-            return Optional.of(Refusal.PLATFORM);
+            return Optional.of(NodeRejection.PLATFORM);
         }
         if (!load.ports().isEmpty() && need.reserved().needsPortOf(load.ports().keySet())) {
-            return Optional.of(Refusal.HOST_PORT);
+            return Optional.of(NodeRejection.HOST_PORT);
         }
         if (need.maxReplicas() > 0 && replicas >= need.maxReplicas()) {
-            return Optional.of(Refusal.MAX_REPLICAS);
+            return Optional.of(NodeRejection.MAX_REPLICAS);
         }
-        return need.orderBudget().test(node) ? Optional.empty() : Optional.of(Refusal.DAEMON_MEMORY);
+        return need.orderBudget().test(node) ? Optional.empty() : Optional.of(NodeRejection.DAEMON_MEMORY);
     }
 
     /// A task without reservations fits even on a node whose resources are all reserved.

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Decides whether the leader may take a task of a service away now; see [Label#MAX_UNAVAILABLE].
+/// Decides whether the leader may take a task of a service away now; see `Label.MAX_UNAVAILABLE`.
 ///
 /// It describes one state, and what [#take] has granted since. Create a new instance for each step.
 public final class DisruptionBudget {
@@ -31,7 +31,7 @@ public final class DisruptionBudget {
     private final Predicate<Id<Node>> isHeard;
     private final Predicate<Instant> isMonitored;
     /// By [Task#place]. Filled at the first question, because that reads all tasks of the service.
-    private final Map<String, Absence> missing = new TreeMap<>();
+    private final Map<String, UnavailableMember> missing = new TreeMap<>();
 
     private boolean isCounted;
 
@@ -40,7 +40,7 @@ public final class DisruptionBudget {
     /// @param phrase its name and the reason: `etcd.3, whose node two is down`
     /// @param isPassing whether it should end with nobody's help
     /// @param node where the member is or belongs
-    public record Absence(String phrase, Instant since, boolean isPassing, Optional<Node> node) {}
+    public record UnavailableMember(String phrase, Instant since, boolean isPassing, Optional<Node> node) {}
 
     private DisruptionBudget(Service service, View view, Predicate<Id<Node>> isHeard, Predicate<Instant> isMonitored) {
         this.service = service;
@@ -96,7 +96,7 @@ public final class DisruptionBudget {
     }
 
     /// The member for which a task must wait; empty if it may go.
-    public Optional<Absence> obstacle(Task task) {
+    public Optional<UnavailableMember> obstacle(Task task) {
         if (!protects(task)) {
             return Optional.empty();
         }
@@ -106,7 +106,7 @@ public final class DisruptionBudget {
                 : missing().entrySet().stream()
                         .filter(member -> !member.getKey().equals(task.place()))
                         .map(Map.Entry::getValue)
-                        .min(Comparator.comparing(Absence::isPassing));
+                        .min(Comparator.comparing(UnavailableMember::isPassing));
     }
 
     /// Counts a task as missing from now on, if it may go.
@@ -124,7 +124,7 @@ public final class DisruptionBudget {
         return missing().isEmpty();
     }
 
-    private Map<String, Absence> missing() {
+    private Map<String, UnavailableMember> missing() {
         if (!isCounted) {
             isCounted = true;
             Map<String, Task> members = Members.of(service, view);
@@ -133,13 +133,13 @@ public final class DisruptionBudget {
                     service.spec().replicas() - members.size(),
                     service.spec().maxUnavailable().orElse(0));
             for (int i = 0; i < unborn; i++) {
-                missing.put("+" + i, new Absence("a new task", service.meta().updatedAt(), true, Optional.empty()));
+                missing.put("+" + i, new UnavailableMember("a new task", service.meta().updatedAt(), true, Optional.empty()));
             }
         }
         return missing;
     }
 
-    private Optional<Absence> absence(Task task) {
+    private Optional<UnavailableMember> absence(Task task) {
         if (!protects(task)) {
             return Optional.of(unready(task));
         }
@@ -147,7 +147,7 @@ public final class DisruptionBudget {
             return Optional.of(absence(task, "whose node does not respond", true));
         }
         for (VolumeUse use : VolumeClaims.uses(task, view)) {
-            Optional<Absence> busy = view.volumeNamed(use.name()).flatMap(volume -> forVolume(task, volume));
+            Optional<UnavailableMember> busy = view.volumeNamed(use.name()).flatMap(volume -> forVolume(task, volume));
             if (busy.isPresent()) {
                 return busy;
             }
@@ -162,7 +162,7 @@ public final class DisruptionBudget {
                         true));
     }
 
-    private Optional<Absence> forVolume(Task task, Volume volume) {
+    private Optional<UnavailableMember> forVolume(Task task, Volume volume) {
         boolean isHere = volume.owner().equals(task.nodeId());
         if ((volume.isHeld() || !isHere) && VolumeClaims.of(task, view).contains(volume)) {
             return Optional.of(absence(task, "which stops for its volume", true));
@@ -171,19 +171,19 @@ public final class DisruptionBudget {
             return Optional.empty();
         }
         Optional<Instant> round = volume.runningRound().map(Standby.Round::startedAt);
-        Absence paused = absence(task, "which a %s may pause".formatted(round.isEmpty() ? "backup" : "standby"), true);
+        UnavailableMember paused = absence(task, "which a %s may pause".formatted(round.isEmpty() ? "backup" : "standby"), true);
         return round.or(() -> volume.backups().current().map(Volume.Run::startedAt))
-                .map(since -> new Absence(paused.phrase(), since, true, paused.node()));
+                .map(since -> new UnavailableMember(paused.phrase(), since, true, paused.node()));
     }
 
-    private Absence unready(Task task) {
+    private UnavailableMember unready(Task task) {
         Optional<Node> away = nodeOf(task).filter(node -> !Filters.takesTasks(node));
         if (away.isPresent()) {
             String state = NodeSuitability.unavailable(away.get());
             return absence(task, "whose node %s %s".formatted(away.get().hostname(), state), false);
         }
         if (task.pace().crashes() > 1 || !task.isDesired()) {
-            return new Absence(name(task) + ", which has failed", Instant.EPOCH, false, nodeOf(task));
+            return new UnavailableMember(name(task) + ", which has failed", Instant.EPOCH, false, nodeOf(task));
         }
         boolean isFollowing =
                 view.tasksIn(service.id(), task.origin().slot(), task.isGlobal() ? task.place() : "").stream()
@@ -197,8 +197,8 @@ public final class DisruptionBudget {
                 : absence(task, "which has no node", false);
     }
 
-    private Absence absence(Task task, String clause, boolean isPassing) {
-        return new Absence(name(task) + ", " + clause, task.meta().updatedAt(), isPassing, nodeOf(task));
+    private UnavailableMember absence(Task task, String clause, boolean isPassing) {
+        return new UnavailableMember(name(task) + ", " + clause, task.meta().updatedAt(), isPassing, nodeOf(task));
     }
 
     /// Such as `etcd.3`, or `etcd.server-2` for a global service.

@@ -3,7 +3,7 @@ package io.panal.core.manager.scheduler;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.HostRequirement;
-import io.panal.core.model.HostWishes;
+import io.panal.core.model.ServiceHostOptions;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
@@ -70,7 +70,7 @@ public record HostRequirements(
                                     ? new HostRequirement.BindSource(path)
                                     : new HostRequirement.VolumeDirectory(mount.source(), path)));
         }
-        HostWishes host = spec.extensions().ofTask().map(TaskExtensions::host).orElse(HostWishes.NONE);
+        ServiceHostOptions host = spec.extensions().ofTask().map(TaskExtensions::host).orElse(ServiceHostOptions.NONE);
         host.devices().forEach(device -> requirements.add(new HostRequirement.Device(device.pathOnHost())));
         host.deviceRequests().forEach(request -> requirements.add(new HostRequirement.VendorDevices(request)));
         for (PortConfig port : spec.hostPorts()) {

@@ -27,10 +27,10 @@ public final class NodeSuitability {
     private static final long MIB = 1L << 20;
 
     private final View view;
-    private final Need need;
+    private final PlacementRequirements need;
     private final Optional<HostRequirements> requirements;
 
-    NodeSuitability(View view, Need need) {
+    NodeSuitability(View view, PlacementRequirements need) {
         this.view = view;
         this.need = need;
         this.requirements = view.services()
@@ -40,31 +40,31 @@ public final class NodeSuitability {
     }
 
     /// @param reason empty if the node would accept the task
-    public record OnNode(Id<Node> node, Optional<String> reason) {}
+    public record NodeVerdict(Id<Node> node, Optional<String> reason) {}
 
     static NodeSuitability forService(Service service, View view) {
-        return new NodeSuitability(view, Need.of(view.revisions().require(service.revision())));
+        return new NodeSuitability(view, PlacementRequirements.of(view.revisions().require(service.revision())));
     }
 
     /// All nodes, ordered by id.
-    public static List<OnNode> of(Service service, View view) {
+    public static List<NodeVerdict> of(Service service, View view) {
         NodeSuitability suitability = forService(service, view);
         return view.nodes().all().stream()
-                .map(node -> new OnNode(node.id(), suitability.reason(node)))
+                .map(node -> new NodeVerdict(node.id(), suitability.reason(node)))
                 .toList();
     }
 
     /// What would give a node to a task that has found none.
     public static String cure(Task waiting, View view) {
-        Need need = Need.of(view.revisionOf(waiting));
+        PlacementRequirements need = PlacementRequirements.of(view.revisionOf(waiting));
         String service = view.services().require(waiting.serviceId()).spec().name();
         List<Node> open =
                 view.nodes().all().stream().filter(Filters::takesTasks).toList();
-        Refusal nearest = open.stream()
+        NodeRejection nearest = open.stream()
                 .filter(node -> Constraint.allMatch(need.constraints(), node))
                 .flatMap(node -> Candidate.of(node, need, view).refusal(need).stream())
                 .max(Comparator.naturalOrder())
-                .orElse(open.isEmpty() ? Refusal.NOT_AVAILABLE : Refusal.CONSTRAINTS);
+                .orElse(open.isEmpty() ? NodeRejection.NOT_AVAILABLE : NodeRejection.CONSTRAINTS);
         return switch (nearest) {
             case NOT_AVAILABLE -> "add a node with `panal swarm invite`, or make one active";
             case RESOURCES ->
@@ -87,7 +87,7 @@ public final class NodeSuitability {
     }
 
     /// Why a node refuses a task, as a clause that can follow "which"; empty if it accepts the task.
-    static Optional<String> clause(Need need, Node node, Candidate candidate, View view) {
+    static Optional<String> clause(PlacementRequirements need, Node node, Candidate candidate, View view) {
         var suitability = new NodeSuitability(view, need);
         return candidate.refusal(need).map(refusal -> switch (refusal) {
             case NOT_AVAILABLE -> unavailable(node);
@@ -103,7 +103,7 @@ public final class NodeSuitability {
         if (task.status().state() != TaskState.ASSIGNED) {
             return Optional.empty();
         }
-        var suitability = new NodeSuitability(view, Need.of(view.revisionOf(task)));
+        var suitability = new NodeSuitability(view, PlacementRequirements.of(view.revisionOf(task)));
         return task.nodeId()
                 .flatMap(view.nodes()::find)
                 .flatMap(node -> suitability.hostObstacle(node).map(reason -> node.hostname() + " " + reason));
@@ -165,11 +165,11 @@ public final class NodeSuitability {
                 .or(() -> hostObstacle(node));
     }
 
-    private String told(Refusal refusal, Node node, Candidate candidate) {
+    private String told(NodeRejection refusal, Node node, Candidate candidate) {
         return switch (refusal) {
             case NOT_AVAILABLE -> availability(node);
             case RESOURCES ->
-                Lack.of(need.reserved(), node, view.loads().of(node.id()))
+                ResourceShortage.of(need.reserved(), node, view.loads().of(node.id()))
                         .map(NodeSuitability::told)
                         .orElse("has too few free resources");
             case PLUGIN -> "lacks a volume or log driver";
@@ -192,12 +192,12 @@ public final class NodeSuitability {
                 + node.spec().availability().word();
     }
 
-    private static String told(Lack lack) {
+    private static String told(ResourceShortage lack) {
         long free = Math.max(0, lack.free());
         return switch (lack.kind()) {
-            case Lack.CPU ->
+            case ResourceShortage.CPU ->
                 "needs %s CPU, has %s of %s free".formatted(cpus(lack.requested()), cpus(free), cpus(lack.all()));
-            case Lack.MEMORY ->
+            case ResourceShortage.MEMORY ->
                 "needs %s of memory, has %s of %s free"
                         .formatted(memory(lack.requested()), memory(free), memory(lack.all()));
             case String kind -> "needs %d %s, has %d of %d free".formatted(lack.requested(), kind, free, lack.all());

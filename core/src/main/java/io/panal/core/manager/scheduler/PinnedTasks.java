@@ -76,7 +76,7 @@ final class PinnedTasks {
 
     /// @param anywhere chooses a node for a task whose volumes have none
     /// @return false if nothing binds the task, and no node suits it
-    boolean place(Task task, Need need, Supplier<Optional<Id<Node>>> anywhere) {
+    boolean place(Task task, PlacementRequirements need, Supplier<Optional<Id<Node>>> anywhere) {
         List<String> names = names(task, turn.view());
         Optional<Volume> bound =
                 volumes(names).stream().filter(PinnedTasks::isBound).findFirst();
@@ -139,7 +139,7 @@ final class PinnedTasks {
                 .toList();
     }
 
-    private Optional<String> obstacle(List<Volume> volumes, Need need, View view) {
+    private Optional<String> obstacle(List<Volume> volumes, PlacementRequirements need, View view) {
         for (Volume volume : volumes) {
             Optional<String> lost =
                     VolumeWaits.unreachable(volume, view).or(() -> VolumeWaits.explainFailedDisk(volume, view));
@@ -175,13 +175,13 @@ final class PinnedTasks {
         VolumeClaims.Group group = VolumeClaims.group(names.getFirst(), view);
         List<Node> filled = unclaimed.holders(names, Volume.Content.FILLED, view);
         if (!filled.isEmpty()) {
-            return Destinations.among(filled, group, "", view).or(() -> Optional.of(filled.getFirst()));
+            return VolumeDestinations.among(filled, group, "", view).or(() -> Optional.of(filled.getFirst()));
         }
         return group.volumes(view).stream()
                 .flatMap(volume -> volume.owner().flatMap(view.nodes()::find).stream())
                 .findFirst()
-                .or(() -> Destinations.among(unclaimed.holders(names, Volume.Content.EMPTY, view), group, "", view))
-                .or(() -> group.services().size() > 1 ? Destinations.forGroup(group, "", view) : Optional.empty())
+                .or(() -> VolumeDestinations.among(unclaimed.holders(names, Volume.Content.EMPTY, view), group, "", view))
+                .or(() -> group.services().size() > 1 ? VolumeDestinations.forGroup(group, "", view) : Optional.empty())
                 .or(() -> anywhere.get().flatMap(view.nodes()::find));
     }
 

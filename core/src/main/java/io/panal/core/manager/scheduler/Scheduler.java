@@ -54,16 +54,16 @@ public final class Scheduler {
 
     /// Whether a task that has found no node would find one now, or be refused for other reasons.
     public static boolean respondsOtherwise(Task refused, View view) {
-        NavigableMap<Refusal, Integer> counts = refusals(
-                Need.forScheduling(view.revisionOf(refused), view), view.nodes().all(), view);
+        NavigableMap<NodeRejection, Integer> counts = refusals(
+                PlacementRequirements.forScheduling(view.revisionOf(refused), view), view.nodes().all(), view);
         return counts.values().stream().mapToInt(Integer::intValue).sum()
                         < view.nodes().size()
-                || !Refusal.explained(counts).equals(refused.status().err());
+                || !NodeRejection.explained(counts).equals(refused.status().err());
     }
 
     /// Whether one of the nodes accepts a task of the revision.
     public static boolean fitsOn(Collection<Node> nodes, Revision revision, View view) {
-        Need need = Need.forScheduling(revision, view);
+        PlacementRequirements need = PlacementRequirements.forScheduling(revision, view);
         return nodes.stream()
                 .anyMatch(node -> Candidate.of(node, need, view).refusal(need).isEmpty());
     }
@@ -71,7 +71,7 @@ public final class Scheduler {
     private void schedule(NavigableMap<Id<Revision>, List<Task>> waiting) {
         for (var group : waiting.entrySet()) {
             turn.worksFor(new Turn.Suspect.OfService(group.getValue().getFirst().serviceId()));
-            Need need = Need.forScheduling(turn.view().revisions().require(group.getKey()), turn.view());
+            PlacementRequirements need = PlacementRequirements.forScheduling(turn.view().revisions().require(group.getKey()), turn.view());
             group.getValue().stream()
                     .filter(task -> task.nodeId().isPresent())
                     .forEach(task -> confirm(task, task.nodeId(), need));
@@ -87,10 +87,10 @@ public final class Scheduler {
 
     /// Gives a service's only task the node that has pulled for it, because nothing would serve during another
     /// pull.
-    private boolean staysWithImage(Task task, Need need) {
+    private boolean staysWithImage(Task task, PlacementRequirements need) {
         View view = turn.view();
-        Optional<Node> node = Succession.pulledBy(task, view)
-                .filter(predecessor -> Succession.fitsAfter(predecessor, need, view))
+        Optional<Node> node = PredecessorPlacement.pulledBy(task, view)
+                .filter(predecessor -> PredecessorPlacement.fitsAfter(predecessor, need, view))
                 .flatMap(Task::nodeId)
                 .flatMap(view.nodes()::find)
                 .filter(found -> !found.isImpaired())
@@ -101,7 +101,7 @@ public final class Scheduler {
     }
 
     /// Places the tasks whose volumes decide their node, and returns the others.
-    private List<Task> withoutPinned(List<Task> tasks, Need need) {
+    private List<Task> withoutPinned(List<Task> tasks, PlacementRequirements need) {
         if (need.revision().spec().mounts().isEmpty()) {
             return tasks;
         }
@@ -117,7 +117,7 @@ public final class Scheduler {
             } else if (turn.takes(task) && !pinned.place(task, need, () -> best(need))) {
                 refuse(
                         task,
-                        Refusal.explained(refusals(need, turn.view().nodes().all(), turn.view())));
+                        NodeRejection.explained(refusals(need, turn.view().nodes().all(), turn.view())));
             }
         }
         if (!unbound.isEmpty()) {
@@ -126,7 +126,7 @@ public final class Scheduler {
         return free;
     }
 
-    private void placeAt(LocalData data, Task task, Need need) {
+    private void placeAt(LocalData data, Task task, PlacementRequirements need) {
         if (!turn.takes(task)) {
             return;
         }
@@ -137,7 +137,7 @@ public final class Scheduler {
         }
     }
 
-    private Optional<Id<Node>> best(Need need) {
+    private Optional<Id<Node>> best(PlacementRequirements need) {
         return new Spread(need, turn.view(), failures(need.revision().id()))
                 .take()
                 .map(Candidate::id);
@@ -166,26 +166,26 @@ public final class Scheduler {
     }
 
     /// A task whose node is decided, as in a global service, only waits for room there.
-    private void confirm(Task task, Optional<Id<Node>> place, Need need) {
+    private void confirm(Task task, Optional<Id<Node>> place, PlacementRequirements need) {
         Optional<Candidate> assigned =
                 place.flatMap(at -> turn.view().nodes().find(at)).map(node -> Candidate.of(node, need, turn.view()));
         if (assigned.isEmpty() || !turn.takes(task)) {
             return;
         }
-        Optional<Refusal> refusal = assigned.get().refusal(need);
+        Optional<NodeRejection> refusal = assigned.get().refusal(need);
         if (refusal.isEmpty()) {
             turn.put(task.assignedTo(assigned.get().id(), turn.now()));
         } else {
-            NavigableMap<Refusal, Integer> counts = new TreeMap<>();
+            NavigableMap<NodeRejection, Integer> counts = new TreeMap<>();
             counts.put(refusal.get(), 1);
-            refuse(task, Refusal.explained(counts));
+            refuse(task, NodeRejection.explained(counts));
         }
     }
 
     /// Assigns tasks to the nodes that a rebalance has planned for them, where these still have room.
     ///
     /// @return the other tasks
-    private List<Task> move(List<Task> tasks, Need need) {
+    private List<Task> move(List<Task> tasks, PlacementRequirements need) {
         Optional<Rebalance> rebalance =
                 turn.view().services().find(need.service()).flatMap(Service::rebalanceUnderWay);
         if (rebalance.isEmpty()) {
@@ -193,7 +193,7 @@ public final class Scheduler {
         }
         List<Task> others = new ArrayList<>();
         for (Task task : tasks) {
-            Optional<Node> planned = Balance.destination(task, rebalance.get(), turn.view())
+            Optional<Node> planned = RebalancePlanner.destination(task, rebalance.get(), turn.view())
                     .filter(node ->
                             Candidate.of(node, need, turn.view()).refusal(need).isEmpty());
             if (planned.isPresent() && turn.takes(task)) {
@@ -205,7 +205,7 @@ public final class Scheduler {
         return others;
     }
 
-    private void spread(List<Task> tasks, Need need, BiConsumer<Task, Id<Node>> placed) {
+    private void spread(List<Task> tasks, PlacementRequirements need, BiConsumer<Task, Id<Node>> placed) {
         Spread spread = new Spread(need, turn.view(), failures(need.revision().id()));
         Optional<String> reason = Optional.empty();
         for (Task task : tasks) {
@@ -218,15 +218,15 @@ public final class Scheduler {
                 placed.accept(task, taken.get().id());
             } else {
                 reason = reason.or(() -> Optional.of(
-                        Refusal.explained(refusals(need, turn.view().nodes().all(), turn.view()))));
+                        NodeRejection.explained(refusals(need, turn.view().nodes().all(), turn.view()))));
                 refuse(task, reason.get());
             }
         }
     }
 
     /// How many of the nodes refuse a task, for each reason.
-    private static NavigableMap<Refusal, Integer> refusals(Need need, Collection<Node> nodes, View view) {
-        NavigableMap<Refusal, Integer> counts = new TreeMap<>();
+    private static NavigableMap<NodeRejection, Integer> refusals(PlacementRequirements need, Collection<Node> nodes, View view) {
+        NavigableMap<NodeRejection, Integer> counts = new TreeMap<>();
         for (Node node : nodes) {
             Candidate.of(node, need, view).refusal(need).ifPresent(refusal -> counts.merge(refusal, 1, Integer::sum));
         }

@@ -25,32 +25,32 @@ final class Spread {
     /// All nodes with the same value of a label, or the nodes themselves below the last preference.
     private static final class Branch {
         private final NavigableMap<String, Branch> parts = new TreeMap<>();
-        private final Queue nodes;
+        private final CandidateQueue nodes;
         private int replicas;
 
-        Branch(Queue nodes) {
+        Branch(CandidateQueue nodes) {
             this.nodes = nodes;
         }
     }
 
-    private final Need need;
+    private final PlacementRequirements need;
     private final View view;
     private final Map<Id<Node>, Integer> failures;
     private final List<String> labels;
     private final Branch root;
     /// The last resort, so that a condition of all nodes stops no service.
-    private final Queue impaired;
+    private final CandidateQueue impaired;
     /// The nodes that will probably reject the task. They come after all others.
-    private Optional<Queue> lacking = Optional.empty();
+    private Optional<CandidateQueue> lacking = Optional.empty();
     private final NodeSuitability suitability;
 
     /// @param failures the failures of the revision by node, where there are enough to count
-    Spread(Need need, View view, Map<Id<Node>, Integer> failures) {
+    Spread(PlacementRequirements need, View view, Map<Id<Node>, Integer> failures) {
         this.need = need;
         this.view = view;
         this.failures = failures;
         this.suitability = new NodeSuitability(view, need);
-        this.impaired = new Queue(need, Collections.emptyIterator());
+        this.impaired = new CandidateQueue(need, Collections.emptyIterator());
         this.labels = labels(need.revision().spec());
         Map<Id<Node>, Integer> shares = new LinkedHashMap<>();
         view.loads().shares(need.service()).forEach(share -> shares.put(share.node(), share.tasks()));
@@ -62,7 +62,7 @@ final class Spread {
                     .min(Integer::compare)
                     .orElse(1);
             // Of the nodes with no task of the service, or the fewest, the queue reads only as many as it needs.
-            this.root = new Branch(new Queue(
+            this.root = new Branch(new CandidateQueue(
                     need,
                     Stream.concat(ranked(0, shares, apart), ranked(least, shares, apart))
                             .iterator()));
@@ -74,7 +74,7 @@ final class Spread {
                     .forEach(node ->
                             view.nodes().find(node).ifPresent(stored -> add(stored, shares.getOrDefault(node, 0))));
         } else {
-            this.root = new Branch(new Queue(need, Collections.emptyIterator()));
+            this.root = new Branch(new CandidateQueue(need, Collections.emptyIterator()));
             view.nodes().all().forEach(node -> add(node, shares.getOrDefault(node.id(), 0)));
         }
     }
@@ -105,7 +105,7 @@ final class Spread {
         branch.replicas += replicas;
         for (String label : labels) {
             branch = branch.parts.computeIfAbsent(
-                    value(node, label), _ -> new Branch(new Queue(need, Collections.emptyIterator())));
+                    value(node, label), _ -> new Branch(new CandidateQueue(need, Collections.emptyIterator())));
             branch.replicas += replicas;
         }
         if (suits(node)) {
@@ -138,7 +138,7 @@ final class Spread {
 
     private Optional<Candidate> takeLacking() {
         if (lacking.isEmpty()) {
-            lacking = Optional.of(new Queue(
+            lacking = Optional.of(new CandidateQueue(
                     need,
                     view.nodes().all().stream()
                             .filter(node -> suitability.hostObstacle(node).isPresent())

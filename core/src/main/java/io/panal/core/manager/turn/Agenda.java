@@ -28,14 +28,14 @@ public final class Agenda {
     ///
     /// @param whole whether to examine all slots; `slots` and `nodes` are then ignored
     /// @param nodes the slots of a global service
-    public record Look(Id<Service> service, boolean whole, NavigableSet<Integer> slots, NavigableSet<Id<Node>> nodes) {
-        Look(Id<Service> service, boolean whole) {
+    public record Scope(Id<Service> service, boolean whole, NavigableSet<Integer> slots, NavigableSet<Id<Node>> nodes) {
+        Scope(Id<Service> service, boolean whole) {
             this(service, whole, new TreeSet<>(), new TreeSet<>());
         }
 
         /// Changes this to the whole service.
-        public Look widened() {
-            return new Look(service, true);
+        public Scope widened() {
+            return new Scope(service, true);
         }
 
         /// Includes a task's slot.
@@ -49,7 +49,7 @@ public final class Agenda {
     }
 
     private final NavigableSet<Id<Service>> awake = new TreeSet<>();
-    private final NavigableMap<Id<Service>, Look> looks = new TreeMap<>();
+    private final NavigableMap<Id<Service>, Scope> looks = new TreeMap<>();
     private final NavigableSet<Alarm> alarms = new TreeSet<>();
     private final TreeMap<Id<Service>, Instant> times = new TreeMap<>();
 
@@ -91,19 +91,19 @@ public final class Agenda {
 
     /// Includes the whole service when it is examined the next time.
     public void note(Id<Service> service) {
-        looks.put(service, new Look(service, true));
+        looks.put(service, new Scope(service, true));
     }
 
     /// Includes a task's slot when its service is examined the next time.
     public void note(Task task) {
-        Look look = look(task.serviceId());
+        Scope look = look(task.serviceId());
         if (!look.whole()) {
             look.add(task);
         }
     }
 
     /// Includes these slots when their service is examined the next time.
-    public void note(Look more) {
+    public void note(Scope more) {
         if (more.whole()) {
             note(more.service());
         }
@@ -111,8 +111,8 @@ public final class Agenda {
         look(more.service()).nodes().addAll(more.nodes());
     }
 
-    private Look look(Id<Service> service) {
-        return looks.computeIfAbsent(service, id -> new Look(id, false));
+    private Scope look(Id<Service> service) {
+        return looks.computeIfAbsent(service, id -> new Scope(id, false));
     }
 
     /// Examines a service at a certain time. Of several times, the earliest counts.
@@ -141,13 +141,13 @@ public final class Agenda {
         return awake.isEmpty();
     }
 
-    public Optional<Look> next() {
+    public Optional<Scope> next() {
         return Optional.ofNullable(awake.pollFirst()).map(this::take);
     }
 
     /// Removes and returns what was noted for a service's next examination.
-    public Look take(Id<Service> service) {
-        return Optional.ofNullable(looks.remove(service)).orElseGet(() -> new Look(service, false));
+    public Scope take(Id<Service> service) {
+        return Optional.ofNullable(looks.remove(service)).orElseGet(() -> new Scope(service, false));
     }
 
     public Optional<Instant> wakeAt() {

@@ -1,6 +1,6 @@
 package io.panal.core.manager.turn;
 
-import io.panal.core.Jumps;
+import io.panal.core.ClockJumps;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -8,9 +8,9 @@ import java.time.Instant;
 ///
 /// @param now the time for time stamps
 /// @param ahead how far `now` is ahead of the clock, after the clock was set back
-public record Moment(Instant now, Jumps jumps, Duration ahead) {
+public record Moment(Instant now, ClockJumps jumps, Duration ahead) {
     /// A moment of a clock that was not set back.
-    public Moment(Instant now, Jumps jumps) {
+    public Moment(Instant now, ClockJumps jumps) {
         this(now, jumps, Duration.ZERO);
     }
 

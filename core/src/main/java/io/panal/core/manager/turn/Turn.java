@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 public final class Turn {
     private final Draft draft;
     private final Moment moment;
-    private final Names names;
+    private final IdGenerator names;
     private final Limits limits;
     private final TurnDecisions decisions = new TurnDecisions();
     private final List<TimeSlice> slices = new ArrayList<>();
@@ -57,11 +57,11 @@ public final class Turn {
         record OfRequest(long number) implements Suspect {}
     }
 
-    public Turn(View base, Moment moment, Names names, Limits limits) {
+    public Turn(View base, Moment moment, IdGenerator names, Limits limits) {
         this(base, moment, names, limits, new Quarantine(), new ErrorGate());
     }
 
-    public Turn(View base, Moment moment, Names names, Limits limits, Quarantine quarantine, ErrorGate errorGate) {
+    public Turn(View base, Moment moment, IdGenerator names, Limits limits, Quarantine quarantine, ErrorGate errorGate) {
         this.errorGate = errorGate;
         this.quarantine = quarantine;
         this.draft = new Draft(base, moment.now());

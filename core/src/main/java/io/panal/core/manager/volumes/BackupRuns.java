@@ -14,7 +14,7 @@ import io.panal.core.model.VolumeSettings;
 import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.VolumeReach;
+import io.panal.core.volume.AffectedVolumes;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +36,7 @@ public final class BackupRuns {
 
     /// @param repository the secret's name; if empty, that in each volume's labels
     /// @param check empty for a backup; else its command, or an empty text for that in the labels
-    public record Asked(String id, String repository, Optional<String> check, boolean acceptsSize) {}
+    public record RunRequest(String id, String repository, Optional<String> check, boolean acceptsSize) {}
 
     /// @param asked the secret's name; if empty, that in the volume's labels
     public static Optional<Secret> repository(String asked, Volume volume, View view) {
@@ -60,11 +60,11 @@ public final class BackupRuns {
     /// Begins one run for a volume and for those that are saved together with it.
     ///
     /// @return why nothing has begun
-    public static Optional<String> begin(Volume volume, Asked asked, Turn turn) {
+    public static Optional<String> begin(Volume volume, RunRequest asked, Turn turn) {
         return begin(volume, companions(volume, asked, turn.view()), asked, turn);
     }
 
-    private static Optional<String> begin(Volume volume, List<Volume> all, Asked asked, Turn turn) {
+    private static Optional<String> begin(Volume volume, List<Volume> all, RunRequest asked, Turn turn) {
         View view = turn.view();
         Optional<Secret> secret = repository(asked.repository(), volume, view);
         Optional<String> reason = secret.isEmpty()
@@ -108,13 +108,13 @@ public final class BackupRuns {
                         .isPresent();
     }
 
-    private static List<Volume> companions(Volume volume, Asked asked, View view) {
-        return (asked.check().isEmpty() ? VolumeReach.ofBackup(volume, view) : VolumeReach.ofCheck(volume, view))
+    private static List<Volume> companions(Volume volume, RunRequest asked, View view) {
+        return (asked.check().isEmpty() ? AffectedVolumes.ofBackup(volume, view) : AffectedVolumes.ofCheck(volume, view))
                 .volumes(view);
     }
 
     /// Returns the volumes of a scheduled run. A deployer's schedule does not reach those of other stacks.
-    private static List<Volume> scheduledCompanions(Volume volume, Asked asked, View view) {
+    private static List<Volume> scheduledCompanions(Volume volume, RunRequest asked, View view) {
         boolean isOfDeployer = view.servicesMounting(volume.name()).stream().anyMatch(Service::isConfined);
         List<String> stacks = List.of("", Stacks.of(volume, view));
         return companions(volume, asked, view).stream()
@@ -123,7 +123,7 @@ public final class BackupRuns {
     }
 
     /// The run also stands for one that is due for this volume.
-    private static Volume.Backups settled(Volume volume, Asked asked, Turn turn) {
+    private static Volume.Backups settled(Volume volume, RunRequest asked, Turn turn) {
         Volume.Backups backups = volume.backups();
         VolumeSettings settings = VolumeSettings.of(volume);
         if (asked.check().isPresent()) {
@@ -161,7 +161,7 @@ public final class BackupRuns {
 
     /// Ends the current run of a volume and of its companions.
     public static void abort(Volume volume, Volume.Outcome outcome, Turn turn) {
-        for (Volume each : VolumeReach.ofRun(volume, outcome.id(), turn.view()).volumes(turn.view())) {
+        for (Volume each : AffectedVolumes.ofRun(volume, outcome.id(), turn.view()).volumes(turn.view())) {
             turn.put(each.withBackups(each.backups().ended(outcome)));
         }
     }
@@ -203,7 +203,7 @@ public final class BackupRuns {
     }
 
     private static void start(Volume volume, Optional<String> check, Turn turn) {
-        var asked = new Asked(turn.newId().value(), "", check, false);
+        var asked = new RunRequest(turn.newId().value(), "", check, false);
         if (repository("", volume, turn.view()).isPresent()) {
             Optional<String> _ = begin(volume, scheduledCompanions(volume, asked, turn.view()), asked, turn);
         } else {

@@ -67,7 +67,7 @@ final class Failbacks {
         boolean isServed = VolumeClaims.mounting(volumes, view).stream()
                 .anyMatch(task -> task.status().isReady() && task.pace().crashes() == 0);
         boolean hasMoreWrites =
-                first.standbys().takeover().filter(Standby.Takeover::isLossless).isEmpty();
+                first.standbys().takeover().filter(Standby.Failover::isLossless).isEmpty();
         if (!Transfers.isUp(first.owner(), view)) {
             if (isSuitable && turn.hears(previous.id())) {
                 StandbyGroup.of(first, view).ifPresent(group -> failOverAgain(group, transfer, turn));
@@ -82,7 +82,7 @@ final class Failbacks {
     /// Uses the previous owner as the standby of a new owner that was lost before it had one.
     private static void failOverAgain(StandbyGroup group, Volume.Transfer transfer, Turn turn) {
         View view = turn.view();
-        Optional<Standby.Takeover> takeover = group.origin().standbys().takeover();
+        Optional<Standby.Failover> takeover = group.origin().standbys().takeover();
         boolean graceIsOver = view.nodes().find(group.owner()).stream()
                 .allMatch(owner -> !owner.isInPlannedStop()
                         && !turn.dated(owner.meta().updatedAt())
@@ -96,7 +96,7 @@ final class Failbacks {
         }
         Duration loss = group.lossSince(takeover.get().at(), turn.now());
         if (group.writers(view).isEmpty()
-                && Takeovers.isAwaited(group, view)
+                && Failovers.isAwaited(group, view)
                 && loss.compareTo(group.acceptedLoss()) <= 0) {
             Node target = view.nodes().require(transfer.target());
             for (Volume volume : group.volumes()) {

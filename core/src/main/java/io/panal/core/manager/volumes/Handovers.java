@@ -83,7 +83,7 @@ final class Handovers {
                             .formatted(volumes.getFirst().home().hostname()),
                     turn);
         } else {
-            Takeovers.obstacle(group.get(), view)
+            Failovers.obstacle(group.get(), view)
                     .ifPresentOrElse(
                             reason -> abort(transfer, reason, turn),
                             () -> new Handovers(LastWrites.update(group.get(), turn), turn).advance());
@@ -216,8 +216,8 @@ final class Handovers {
             case USER -> true;
             case DISK ->
                 turn.hears(transfer.target())
-                        && !Takeovers.isOwnerInPlannedStop(group, turn.view())
-                        && Takeovers.mayDiscardWrites(group, turn);
+                        && !Failovers.isOwnerInPlannedStop(group, turn.view())
+                        && Failovers.mayDiscardWrites(group, turn);
             case DRAIN, IMPAIRMENT, FAILBACK -> false;
         };
         if (discardsWrites) {
@@ -228,7 +228,7 @@ final class Handovers {
     }
 
     private void failOver(Duration loss) {
-        Takeovers.commit(group, handover.cause() == Handover.Cause.USER ? transfer.id() : "", loss, turn);
+        Failovers.commit(group, handover.cause() == Handover.Cause.USER ? transfer.id() : "", loss, turn);
     }
 
     private static void abort(Volume.Transfer transfer, String reason, Turn turn) {

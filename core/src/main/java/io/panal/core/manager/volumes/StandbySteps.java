@@ -36,15 +36,15 @@ final class StandbySteps {
     private static final Duration SETTLING_TIME = Duration.ofSeconds(15);
 
     private final Map<String, Instant> looks = new TreeMap<>();
-    private final NavigableSet<Look> byTime =
-            new TreeSet<>(Comparator.comparing(Look::at).thenComparing(Look::volume));
+    private final NavigableSet<Recheck> byTime =
+            new TreeSet<>(Comparator.comparing(Recheck::at).thenComparing(Recheck::volume));
     /// The origins of the groups whose round is due, or runs under a disruption budget.
     private final NavigableSet<String> asking = new TreeSet<>();
 
     /// The volumes whose standbys [#examineNoted] has yet to examine.
     private final NavigableSet<String> noted = new TreeSet<>();
 
-    private record Look(Instant at, String volume) {}
+    private record Recheck(Instant at, String volume) {}
 
     Instant wakeAt() {
         if (!noted.isEmpty()) {
@@ -65,8 +65,8 @@ final class StandbySteps {
 
     private void askAgain(StandbyGroup group, Instant at) {
         String name = group.origin().name();
-        Optional.ofNullable(looks.put(name, at)).ifPresent(previous -> byTime.remove(new Look(previous, name)));
-        byTime.add(new Look(at, name));
+        Optional.ofNullable(looks.put(name, at)).ifPresent(previous -> byTime.remove(new Recheck(previous, name)));
+        byTime.add(new Recheck(at, name));
     }
 
     void note(String volume) {
@@ -98,15 +98,15 @@ final class StandbySteps {
             return;
         }
         StandbyGroup group =
-                LastWrites.update(found.get().withVolumes(StandbyPlaces.placed(found.get(), turn, disks)), turn);
+                LastWrites.update(found.get().withVolumes(StandbyPlacement.placed(found.get(), turn, disks)), turn);
         store(group.volumes(), turn);
         if (group.volumes().stream().anyMatch(member -> member.handover().isPresent())
-                || Takeovers.reconcile(group, turn)) {
+                || Failovers.reconcile(group, turn)) {
             askAgain(group, turn.now().plus(POLL_INTERVAL));
         } else if (!canCopy(group, turn.view())) {
             change(group, Standby::cancelled, turn);
             boolean isNear = group.isLost(turn.view())
-                    && Takeovers.obstacleToAuto(group, turn.view(), turn.now()).isEmpty();
+                    && Failovers.obstacleToAuto(group, turn.view(), turn.now()).isEmpty();
             askAgain(group, turn.now().plus(isNear ? POLL_INTERVAL : RETRY_DELAY));
         } else if (hasPrematureCopy(group, turn.view())) {
             change(group, Standby::invalidated, turn);

@@ -2,7 +2,7 @@ package io.panal.core.manager.volumes;
 
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.scheduler.CopyNodes;
-import io.panal.core.manager.scheduler.Destinations;
+import io.panal.core.manager.scheduler.VolumeDestinations;
 import io.panal.core.manager.scheduler.Members;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.ContainerSpec;
@@ -18,7 +18,7 @@ import io.panal.core.store.View;
 import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.SystemPaths;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.VolumeReach;
+import io.panal.core.volume.AffectedVolumes;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,7 +38,7 @@ public final class Transfers {
 
     /// The volumes that must move to a node so that all of a group are there.
     public static List<Volume> away(VolumeClaims.Group group, Id<Node> target, View view) {
-        return VolumeReach.ofMove(group).volumes(view).stream()
+        return AffectedVolumes.ofMove(group).volumes(view).stream()
                 .filter(volume -> volume.owner().isPresent() && !volume.isOwnedBy(target))
                 .toList();
     }
@@ -96,7 +96,7 @@ public final class Transfers {
         Optional<StandbyGroup> standby = StandbyGroup.of(volume, view);
         boolean isAutomatic = standby.filter(StandbyGroup::isAutomatic).isPresent();
         boolean canHandOver =
-                standby.filter(group -> Takeovers.canHandOver(group, view)).isPresent();
+                standby.filter(group -> Failovers.canHandOver(group, view)).isPresent();
         boolean mustLeaveDisk = hasFailedDisk && isAutomatic;
         boolean isRescuedByStandby = mustLeaveDisk && canHandOver;
         if (isRescuedByStandby || !(mustLeaveDisk || (isDrained && movesAtDrain(volume, view)))) {
@@ -116,7 +116,7 @@ public final class Transfers {
                 .flatMap(known -> view.nodes().find(known.node()))
                 .filter(CopyNodes.of(group.volumes(view), view)::allows);
         Optional<Node> target = ofStandby
-                .or(() -> Destinations.forEvacuation(group, avoided, view))
+                .or(() -> VolumeDestinations.forEvacuation(group, avoided, view))
                 .filter(node -> !volume.isOwnedBy(node.id()));
         if (isBetterLeft(group, target, view)) {
             return;
@@ -146,7 +146,7 @@ public final class Transfers {
     }
 
     private static String explainNoTarget(Volume volume, VolumeClaims.Group group, View view) {
-        return Destinations.forGroup(group, "", view)
+        return VolumeDestinations.forGroup(group, "", view)
                         .filter(node -> !volume.isOwnedBy(node.id()))
                         .isPresent()
                 ? "%1$s allows no node that suits volume %2$s: allow one, or run `panal volume move %2$s NODE`"
@@ -167,9 +167,9 @@ public final class Transfers {
         }
         boolean hasJustReturned = VolumeClaims.mounting(volume, view).stream().anyMatch(Task::hasExtendedLease);
         boolean targetIsUnfit = view.nodes().find(new Id<>(last.result())).stream()
-                .allMatch(target -> Destinations.obstacle(VolumeClaims.group(volume.name(), view), target, view)
+                .allMatch(target -> VolumeDestinations.obstacle(VolumeClaims.group(volume.name(), view), target, view)
                         .isPresent());
-        return hasJustReturned || targetIsUnfit ? end : end.plus(Takeovers.HANDOVER_RETRY_DELAY);
+        return hasJustReturned || targetIsUnfit ? end : end.plus(Failovers.HANDOVER_RETRY_DELAY);
     }
 
     /// Returns whether a drain moves the volume, because of its label or its standby.
@@ -304,7 +304,7 @@ public final class Transfers {
     }
 
     private static List<String> together(Volume.Transfer transfer) {
-        return transfer.backup().map(Volume.Backup::together).orElse(List.of());
+        return transfer.backup().map(Volume.RestoreSource::together).orElse(List.of());
     }
 
     /// The end of a restore after that of another volume which was to be restored with it.
@@ -387,7 +387,7 @@ public final class Transfers {
                             ? "volume " + other.name()
                             : "another stack's volume")
                     .map(other -> "%s must now move together with %s: try again".formatted(other, volume.name()))
-                    .or(() -> Destinations.refusal(group, target, view));
+                    .or(() -> VolumeDestinations.refusal(group, target, view));
             if (reason.isPresent()) {
                 return reason;
             }

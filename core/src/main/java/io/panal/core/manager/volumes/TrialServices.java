@@ -9,7 +9,7 @@ import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.VolumeReach;
+import io.panal.core.volume.AffectedVolumes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,8 +45,8 @@ public final class TrialServices {
         String labelled = requested.isEmpty() ? VolumeSettings.of(volume).text(Label.BACKUP_CHECK) : "";
         var trial = new TrialServices(volume, requested.isEmpty() ? labelled : requested, view);
         // A command is meant for the services of this volume, and not for those of its companions.
-        VolumeReach reach =
-                trial.command.isEmpty() ? VolumeReach.ofCheck(volume, view) : new VolumeReach(List.of(volume.name()));
+        AffectedVolumes reach =
+                trial.command.isEmpty() ? AffectedVolumes.ofCheck(volume, view) : new AffectedVolumes(List.of(volume.name()));
         reach.services(view).stream()
                 .filter(service -> !VolumeClaims.lacksCommand(service, volume.name(), Label.BACKUP_CHECK, labelled))
                 .sorted(Comparator.comparing((Service service) -> !trial.isWriter(service))

@@ -2,11 +2,11 @@ package io.panal.core.manager.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.Jumps;
+import io.panal.core.ClockJumps;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
-import io.panal.core.manager.turn.Names;
+import io.panal.core.manager.turn.IdGenerator;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Meta;
@@ -87,7 +87,7 @@ class SchedulerTest {
 
     private View scheduled() {
         View view = View.EMPTY.after(new Batch(NOW, state));
-        Turn turn = new Turn(view, new Moment(NOW, Jumps.NONE), new Names(1), Limits.DEFAULT);
+        Turn turn = new Turn(view, new Moment(NOW, ClockJumps.NONE), new IdGenerator(1), Limits.DEFAULT);
         Scheduler.reconcile(turn, new TreeSet<>(), new UnclaimedVolumes());
         return turn.view();
     }

@@ -26,7 +26,7 @@ import io.panal.node.engine.formats.UploadedArchives;
 import io.panal.node.engine.images.Platforms;
 import io.panal.node.engine.images.RegistryCalls;
 import io.panal.node.host.BuildOptions;
-import io.panal.node.host.BuildRuns;
+import io.panal.node.host.BuildCommandRunner;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ImageNames;
 import java.io.IOException;
@@ -119,7 +119,7 @@ public final class BuildCalls {
         String file = source.dockerfile().isEmpty() ? "Dockerfile" : source.dockerfile();
         if (!source.remote().isEmpty()) {
             var request = new RemoteContexts.Request(source.remote(), file, true);
-            RemoteContexts.fetch(request, Build.Entrusted.NOTHING, upload.archive());
+            RemoteContexts.fetch(request, Build.SecretProvider.NOTHING, upload.archive());
         }
         boolean hasCache = source.cachefrom().isEmpty();
         for (String name : source.cachefrom()) {
@@ -147,18 +147,18 @@ public final class BuildCalls {
                 upload.archive(),
                 Map.of(),
                 options,
-                Build.Entrusted.NOTHING,
+                Build.SecretProvider.NOTHING,
                 Builder.ignored(upload.archive(), file));
         Consumer<PullProgress> pulled = order.result().quiet() ? _ -> {} : lines::accept;
-        Build.Bases bases = new BaseImages(
+        Build.BaseImageResolver bases = new BaseImages(
                 images,
                 builds,
                 source.pull(),
                 (name, pull) -> pull.with(RegistryCalls.credentials(authority(call, name)), pulled));
-        var surroundings = new Build.Surroundings(
+        var surroundings = new Build.Environment(
                 host.containers(),
                 bases,
-                new BuildRuns(host, order.commands().networkmode(), wishes).keeping(kept(call)),
+                new BuildCommandRunner(host, order.commands().networkmode(), wishes).keeping(kept(call)),
                 upload.directory());
         StoredImage image = Builder.run(
                 build,
@@ -174,11 +174,11 @@ public final class BuildCalls {
         return image;
     }
 
-    private static BuildRuns.Kept kept(Call call) {
+    private static BuildCommandRunner.Retention kept(Call call) {
         if (call.query().isSet("forcerm")) {
-            return BuildRuns.Kept.NONE;
+            return BuildCommandRunner.Retention.NONE;
         }
-        return call.query().isSet("rm", true) ? BuildRuns.Kept.FAILED : BuildRuns.Kept.ALL;
+        return call.query().isSet("rm", true) ? BuildCommandRunner.Retention.FAILED : BuildCommandRunner.Retention.ALL;
     }
 
     /// An argument without a value has none at the client either, so the Dockerfile's default applies.
@@ -221,7 +221,7 @@ public final class BuildCalls {
 
     private void prune(Call call) throws IOException {
         BuildParameters.Prune asked = call.read(BuildParameters.Prune.class);
-        List<StepCache.Kept> gone = buildkit.cache()
+        List<StepCache.CacheRecord> gone = buildkit.cache()
                 .prune(new StepCache.Limits(
                         PruneFilters.of(call.query(), Instant.now()).until(),
                         Math.max(asked.reservedSpace(), asked.keepStorage()),
@@ -232,7 +232,7 @@ public final class BuildCalls {
         gone.forEach(each -> deleted.add(each.id()));
         node.put(
                 "SpaceReclaimed",
-                gone.stream().mapToLong(StepCache.Kept::sizeBytes).sum());
+                gone.stream().mapToLong(StepCache.CacheRecord::sizeBytes).sum());
         JsonBodies.json(call, 200, node);
     }
 }

@@ -15,7 +15,7 @@ import io.panal.network.local.LocalNetwork;
 import io.panal.node.engine.formats.UploadedArchives;
 import io.panal.node.engine.images.CommitCalls;
 import io.panal.node.host.BuildOptions;
-import io.panal.node.host.BuildRuns;
+import io.panal.node.host.BuildCommandRunner;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.ImageNames;
@@ -48,10 +48,10 @@ public final class BuildkitBuilds implements Builds {
     }
 
     @Override
-    public Build.Runs runs(String network, boolean hasHost, Map<String, String> wishes) throws IOException {
+    public Build.CommandRunner runs(String network, boolean hasHost, Map<String, String> wishes) throws IOException {
         Map<String, List<String>> parameters = new TreeMap<>();
         wishes.forEach((name, value) -> parameters.put(name, List.of(value)));
-        return new BuildRuns(
+        return new BuildCommandRunner(
                 host,
                 network,
                 hasHost,
@@ -88,10 +88,10 @@ public final class BuildkitBuilds implements Builds {
     }
 
     @Override
-    public List<StepCache.Kept> cacheMounts() throws IOException {
+    public List<StepCache.CacheRecord> cacheMounts() throws IOException {
         return host.caches().list().stream()
                 .map(cache ->
-                        new StepCache.Kept(cache.name(), "a cache mount", cache.usedAt(), cache.sizeBytes(), false))
+                        new StepCache.CacheRecord(cache.name(), "a cache mount", cache.usedAt(), cache.sizeBytes(), false))
                 .toList();
     }
 

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /// Shows a build's steps as the classic builder does: one after the other, even if they run at the same time.
 ///
 /// The output of the first unfinished step is sent at once; the output of the others waits for their turn.
-public final class ClassicSteps implements Build.Telling {
+public final class ClassicSteps implements Build.ProgressListener {
     /// Limit in bytes for the waiting output of one step.
     private static final int MOST_KEPT = 2 << 20;
 
@@ -24,7 +24,7 @@ public final class ClassicSteps implements Build.Telling {
 
     private final Consumer<String> lines;
     private final Consumer<StoredImage> stages;
-    private final TreeMap<Integer, ShownStep> waiting = new TreeMap<>();
+    private final TreeMap<Integer, BufferedStep> waiting = new TreeMap<>();
     private int turn = 1;
     private boolean failed;
 
@@ -36,7 +36,7 @@ public final class ClassicSteps implements Build.Telling {
 
     @Override
     public synchronized Build.Step begins(Build.Heading heading) {
-        ShownStep step = new ShownStep(heading.number());
+        BufferedStep step = new BufferedStep(heading.number());
         waiting.put(heading.number(), step);
         step.print("Step %d/%d : %s\n".formatted(heading.number(), heading.total(), heading.text()));
         return step;
@@ -52,7 +52,7 @@ public final class ClassicSteps implements Build.Telling {
     public void warn(String rule, String text, int line) {}
 
     private void next() {
-        ShownStep first = waiting.get(turn);
+        BufferedStep first = waiting.get(turn);
         while (first != null) {
             first.release();
             if (!first.ended) {
@@ -64,13 +64,13 @@ public final class ClassicSteps implements Build.Telling {
         }
     }
 
-    private final class ShownStep implements Build.Step {
+    private final class BufferedStep implements Build.Step {
         private final int number;
         private final StringBuilder kept = new StringBuilder();
         private boolean clipped;
         private boolean ended;
 
-        ShownStep(int number) {
+        BufferedStep(int number) {
             this.number = number;
         }
 
@@ -124,7 +124,7 @@ public final class ClassicSteps implements Build.Telling {
             synchronized (ClassicSteps.this) {
                 // Steps that are cancelled because of this one print nothing more.
                 if (!failed) {
-                    waiting.values().forEach(ShownStep::release);
+                    waiting.values().forEach(BufferedStep::release);
                     failed = true;
                 }
             }

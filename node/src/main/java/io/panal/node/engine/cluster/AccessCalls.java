@@ -24,7 +24,7 @@ import io.panal.http.access.Caller;
 import io.panal.http.access.UserPort;
 import io.panal.kernel.crypto.Certificates;
 import io.panal.kernel.crypto.Pem;
-import io.panal.kernel.system.Questions;
+import io.panal.kernel.system.ParallelQueries;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.Times;
 import io.panal.node.swarm.NodeAddresses;
@@ -105,13 +105,13 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
     }
 
     /// @param replaced see [Command.PutUserAuthority]
-    private ApiResult.Answered putAuthority(List<String> hosts, Optional<String> replaced) throws IOException {
+    private ApiResult.HttpResult putAuthority(List<String> hosts, Optional<String> replaced) throws IOException {
         var made = Certificates.authority("Panal managers");
         var command = new Command.PutUserAuthority(
                 new UserAuthority(
                         UserAuthority.ID, Meta.UNSTAMPED, Pem.text(made.chain()), Pem.text(made.key()), hosts),
                 replaced);
-        return new ApiResult.Submit(command, _ -> new ApiResult.Answered(200, Optional.empty()))
+        return new ApiResult.Submit(command, _ -> new ApiResult.HttpResult(200, Optional.empty()))
                 .outcome(swarm.submit(command));
     }
 
@@ -180,7 +180,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
         List<Node> nodes = view.nodes().all().stream().filter(Node::isManager).toList();
         List<AuditLine> lines = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        var responses = Questions.askAll(
+        var responses = ParallelQueries.askAll(
                         nodes, node -> () -> node.id().value().equals(self) ? here : ask(node, target), TIMEOUT)
                 .iterator();
         for (Node node : nodes) {

@@ -11,7 +11,7 @@ import io.panal.core.model.Node;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.Router;
-import io.panal.kernel.system.Questions;
+import io.panal.kernel.system.ParallelQueries;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.swarm.NodeProxies;
@@ -42,7 +42,7 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
         Optional<Response> refusal = AddressControl.refusal(requested, view);
         List<Node> asked = refusal.isPresent() ? List.of() : AddressCandidates.of(requested, view);
         var found = AddressProbe.joined(
-                Questions.askAll(asked, node -> () -> proxies.probe(node.id(), requested), TIMEOUT));
+                ParallelQueries.askAll(asked, node -> () -> proxies.probe(node.id(), requested), TIMEOUT));
         refusal = refusal.or(() -> AddressProbe.refusal(found, requested));
         var command = new Command.AddAddress(
                 requested, found.map(AddressProbe::routerIds).orElse(List.of()));
@@ -65,7 +65,7 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
     }
 
     private static void respond(Call call, Command command, Response response) throws IOException {
-        var done = new ApiResult.Answered(204, Optional.empty());
+        var done = new ApiResult.HttpResult(204, Optional.empty());
         JsonBodies.respond(call, new ApiResult.Submit(command, _ -> done).outcome(response));
     }
 }

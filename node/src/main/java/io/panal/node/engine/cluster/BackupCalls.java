@@ -10,7 +10,7 @@ import io.panal.node.swarm.Swarm;
 import io.panal.volumes.backup.Backup;
 import io.panal.volumes.backup.Repository;
 import io.panal.volumes.backup.Restic;
-import io.panal.volumes.backup.Saved;
+import io.panal.volumes.backup.BackupResult;
 import io.panal.volumes.backup.SwarmBackups;
 import java.io.IOException;
 import java.util.Map;
@@ -37,11 +37,11 @@ public final class BackupCalls implements AutoCloseable {
                 .on("POST", "/panal/swarm/restore", call -> respond(call, () -> restore(call)));
     }
 
-    interface Work {
+    interface ResponseSupplier {
         Object respond() throws IOException, InterruptedException;
     }
 
-    static void respond(Call call, Work work) throws IOException {
+    static void respond(Call call, ResponseSupplier work) throws IOException {
         Object response;
         try {
             response = work.respond();
@@ -62,7 +62,7 @@ public final class BackupCalls implements AutoCloseable {
         JsonBodies.body(call)
                 .properties()
                 .forEach(each -> settings.put(each.getKey(), each.getValue().asString("")));
-        Saved saved = backups.backUp(settings);
+        BackupResult saved = backups.backUp(settings);
         return JsonBodies.object()
                 .put("Snapshot", saved.snapshot())
                 .put("Notice", saved.notice())

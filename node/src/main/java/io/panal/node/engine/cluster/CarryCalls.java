@@ -15,10 +15,10 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.kernel.system.Interrupts;
-import io.panal.kernel.system.Questions;
+import io.panal.kernel.system.ParallelQueries;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.swarm.Swarm;
-import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.VolumeCarrier;
 import io.panal.volumes.docker.CarryResult;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
 /// The requests about Docker's volumes. A manager passes them on to any node; other daemons answer for their server.
-public record CarryCalls(Carrier local, Swarm swarm) {
+public record CarryCalls(VolumeCarrier local, Swarm swarm) {
     private static final String RELEASE = "0.3.0";
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(45);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
@@ -59,7 +59,7 @@ public record CarryCalls(Carrier local, Swarm swarm) {
         List<Node> nodes = view.nodes().all().stream()
                 .sorted(Comparator.comparing(Node::hostname))
                 .toList();
-        List<Carrier.Response> responses = ask(nodes, Optional.empty());
+        List<VolumeCarrier.Response> responses = ask(nodes, Optional.empty());
         return IntStream.range(0, nodes.size())
                 .mapToObj(i -> shown(
                         nodes.get(i).id().value(),
@@ -87,7 +87,7 @@ public record CarryCalls(Carrier local, Swarm swarm) {
                 .toList();
     }
 
-    private static Object shown(String id, String hostname, Carrier.Response response, List<?> guests) {
+    private static Object shown(String id, String hostname, VolumeCarrier.Response response, List<?> guests) {
         return Map.of(
                 "NodeID", id,
                 "Hostname", hostname,
@@ -98,25 +98,25 @@ public record CarryCalls(Carrier local, Swarm swarm) {
                 "Error", response.error());
     }
 
-    private List<Carrier.Response> ask(List<Node> nodes, Optional<Carrier.Carry> request) throws InterruptedException {
-        return Questions.<Node, Carrier.Response>askAll(nodes, node -> () -> ask(node, request), NODE_TIMEOUT).stream()
+    private List<VolumeCarrier.Response> ask(List<Node> nodes, Optional<VolumeCarrier.Carry> request) throws InterruptedException {
+        return ParallelQueries.<Node, VolumeCarrier.Response>askAll(nodes, node -> () -> ask(node, request), NODE_TIMEOUT).stream()
                 .map(response -> response.state() == Future.State.SUCCESS
                         ? response.resultNow()
-                        : Carrier.Response.failed("the node does not respond: repeat the command"))
+                        : VolumeCarrier.Response.failed("the node does not respond: repeat the command"))
                 .toList();
     }
 
-    private Carrier.Response ask(Node node, Optional<Carrier.Carry> request) throws InterruptedException {
+    private VolumeCarrier.Response ask(Node node, Optional<VolumeCarrier.Carry> request) throws InterruptedException {
         String release = node.release();
         if (Release.isOlder(release, RELEASE)) {
-            return Carrier.Response.failed("the node runs Panal %s: upgrade it first".formatted(release));
+            return VolumeCarrier.Response.failed("the node runs Panal %s: upgrade it first".formatted(release));
         }
         try {
             return node.isDown()
-                    ? Carrier.Response.failed("the node is down: try again when it is back")
+                    ? VolumeCarrier.Response.failed("the node is down: try again when it is back")
                     : swarm.askCarrier(node.id(), request);
         } catch (IOException failed) {
-            return Carrier.Response.failed(
+            return VolumeCarrier.Response.failed(
                     "the node does not respond (%s): repeat the command".formatted(failed.getMessage()));
         }
     }
@@ -124,7 +124,7 @@ public record CarryCalls(Carrier local, Swarm swarm) {
     private Object carry(Call call) throws IOException, InterruptedException {
         String name = call.name("name");
         String newName = call.query().text("as");
-        var carry = new Carrier.Carry(
+        var carry = new VolumeCarrier.Carry(
                 name, newName.isEmpty() ? name : newName, call.query().isSet("back"));
         String node = call.query().text("node");
         CarryResult result = node.isEmpty() ? local.respond(Optional.of(carry)).result() : carryOn(node, carry);
@@ -134,7 +134,7 @@ public record CarryCalls(Carrier local, Swarm swarm) {
         return Map.of("IsChanged", result instanceof CarryResult.Carried);
     }
 
-    private CarryResult carryOn(String name, Carrier.Carry carry) throws IOException, InterruptedException {
+    private CarryResult carryOn(String name, VolumeCarrier.Carry carry) throws IOException, InterruptedException {
         View view = swarm.view();
         Node node;
         try {

@@ -6,7 +6,7 @@ import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;
 import io.panal.core.api.ChangedFields;
 import io.panal.core.api.ClusterApi;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.CommandSize;
 import io.panal.core.manager.control.MixedReleases;
@@ -19,8 +19,8 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.http.access.Caller;
-import io.panal.http.access.CostlyWork;
-import io.panal.http.access.UserWork;
+import io.panal.http.access.CostlyRequestLimiter;
+import io.panal.http.access.UserCpuLimiter;
 import io.panal.kernel.system.PortOwners;
 import io.panal.network.local.LocalNetworks;
 import io.panal.node.engine.formats.JsonBodies;
@@ -44,8 +44,8 @@ public final class ClusterCalls {
     private final Swarm swarm;
     private final SecureRandom random = new SecureRandom();
     private final ClusterApi api;
-    private final CostlyWork costly = new CostlyWork(Duration.ofSeconds(10));
-    private final UserWork userWork = new UserWork();
+    private final CostlyRequestLimiter costly = new CostlyRequestLimiter(Duration.ofSeconds(10));
+    private final UserCpuLimiter userWork = new UserCpuLimiter();
     private final ServiceBodies services;
     private final MovedTags tags;
     private final ManagerDigests digests;
@@ -99,7 +99,7 @@ public final class ClusterCalls {
                 ClusterApi.isCreation(request) && Caller.current().view().isEmpty()
                         ? swarm.viewOfBusyLeader()
                         : Optional.empty();
-        Optional<ApiResult.Answered> created = busy.isPresent() ? created(call, request, busy.get()) : Optional.empty();
+        Optional<ApiResult.HttpResult> created = busy.isPresent() ? created(call, request, busy.get()) : Optional.empty();
         if (created.isPresent()) {
             JsonBodies.respond(call, created.get());
         } else {
@@ -112,7 +112,7 @@ public final class ClusterCalls {
     ///
     /// @return empty if no command was sent, because the request was refused, for a reason that may be out of
     ///     date; or if the name that this node chose was taken
-    private Optional<ApiResult.Answered> created(Call call, ApiRequest request, View view) throws IOException {
+    private Optional<ApiResult.HttpResult> created(Call call, ApiRequest request, View view) throws IOException {
         ApiRequest completed;
         try {
             completed = services.completed(request, view);
@@ -129,21 +129,21 @@ public final class ClusterCalls {
     }
 
     private void respondFromNewestState(Call call, ApiRequest request) throws IOException {
-        Standing asked = swarm.standing();
-        boolean isManager = asked instanceof Standing.Manager;
+        SwarmStanding asked = swarm.standing();
+        boolean isManager = asked instanceof SwarmStanding.Manager;
         Optional<View> confirmed = Caller.current().view();
         View view = confirmed.isPresent() ? confirmed.get() : isManager ? swarm.view() : View.EMPTY;
         // Read the standing again: reading the view may have waited for a leader, which a manager that was just
         // unlocked does not know earlier.
-        Standing standing = isManager ? swarm.standing() : asked;
+        SwarmStanding standing = isManager ? swarm.standing() : asked;
         // A node that is no manager refuses the request whatever its body says.
         ApiRequest completed = isManager ? services.completed(request, view) : request;
-        MovedTags.Followed followed =
+        MovedTags.PinResult followed =
                 tags.follow(completed, call.exchange().header("User-Agent").orElse(""), view);
         switch (userWork.run(() ->
                 api.handle(followed.request(), view, standing, Caller.current().visibility()))) {
-            case ApiResult.Answered answered -> JsonBodies.respond(call, answered);
-            case ApiResult.Listed listed ->
+            case ApiResult.HttpResult answered -> JsonBodies.respond(call, answered);
+            case ApiResult.StreamedList listed ->
                 JsonBodies.list(call, userWork.iterate(listed.elements().iterator()));
             case ApiResult.Costly(var response) ->
                 JsonBodies.respond(call, costly.run(Caller.isLimited(), () -> response.apply(Instant.now())));
@@ -155,7 +155,7 @@ public final class ClusterCalls {
                     JsonBodies.respond(call, submit.outcome(warned(response, followed.warnings())));
                 }
             }
-            case ApiResult.NotMine _ -> Router.notFound(call);
+            case ApiResult.ForHost _ -> Router.notFound(call);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.panal.node.engine.cluster;
 
 import io.panal.consensus.identity.NodeRole;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -12,7 +12,7 @@ import io.panal.http.Router;
 import io.panal.network.dataplane.NodeListeners;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.invitation.Invitations;
-import io.panal.node.invitation.Ticket;
+import io.panal.node.invitation.JoinTicket;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ public final class InvitationCalls implements AutoCloseable {
             throw new HttpRefusal(400, "there is no port %d".formatted(port));
         }
         NodeRole role = body.path("Manager").asBoolean(false) ? NodeRole.MANAGER : NodeRole.WORKER;
-        if (swarm.standing() instanceof Standing.Manager) {
+        if (swarm.standing() instanceof SwarmStanding.Manager) {
             // Catches up with the leader: a token that was rotated a moment ago would end the invitation at once.
             View _ = swarm.view();
         }
@@ -65,8 +65,8 @@ public final class InvitationCalls implements AutoCloseable {
         JsonBodies.empty(call, 204);
     }
 
-    private Ticket ticket(NodeRole role) throws HttpRefusal {
-        if (!(swarm.standing() instanceof Standing.Manager manager)) {
+    private JoinTicket ticket(NodeRole role) throws HttpRefusal {
+        if (!(swarm.standing() instanceof SwarmStanding.Manager manager)) {
             throw new HttpRefusal(503, swarm.standing().refusal().orElse("This node is not a manager."));
         }
         View view = swarm.copy().orElse(View.EMPTY);
@@ -80,7 +80,7 @@ public final class InvitationCalls implements AutoCloseable {
                 .orElseThrow(() -> new HttpRefusal(503, "the swarm is being created: try again"))
                 .authority()
                 .joinTokens();
-        return new Ticket(address, role == NodeRole.MANAGER ? tokens.manager() : tokens.worker());
+        return new JoinTicket(address, role == NodeRole.MANAGER ? tokens.manager() : tokens.worker());
     }
 
     @Override

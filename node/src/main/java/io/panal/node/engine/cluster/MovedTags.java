@@ -45,26 +45,26 @@ public final class MovedTags {
     }
 
     /// @param warnings warnings for the client's user
-    record Followed(ApiRequest request, List<String> warnings) {}
+    record PinResult(ApiRequest request, List<String> warnings) {}
 
     /// Leaves all other requests unchanged, including invalid ones.
     ///
     /// @param client the header `User-Agent`
-    Followed follow(ApiRequest request, String client, View view) throws IOException {
-        var unchanged = new Followed(request, List.of());
+    PinResult follow(ApiRequest request, String client, View view) throws IOException {
+        var unchanged = new PinResult(request, List.of());
         Optional<Service> service = client.startsWith(CLIENT) ? updated(request, view) : Optional.empty();
         if (service.isEmpty()) {
             return unchanged;
         }
         try {
-            return new Followed(pinned(request, service.get(), view), List.of());
+            return new PinResult(pinned(request, service.get(), view), List.of());
         } catch (Codec.Malformed | InvalidReferenceException _) {
             return unchanged;
         } catch (HttpRefusal missing) {
             String warning = "could not get the image's digest, so nodes may run different versions of it: %s\n"
                             .formatted(missing.getMessage())
                     + "To pin the image later, use `panal service update --image`.";
-            return new Followed(request, List.of(warning));
+            return new PinResult(request, List.of(warning));
         }
     }
 

@@ -7,7 +7,7 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.http.access.Caller;
-import io.panal.kernel.system.Questions;
+import io.panal.kernel.system.ParallelQueries;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
@@ -27,7 +27,7 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
     /// The limit for all nodes together, so that a large swarm's answer fits into a manager's memory.
     private static final int REQUESTS_MAX = 10_000;
 
-    private record Shown(
+    private record NodeProxyStatus(
             String hostname, String problem, List<NodeProxies.ClosedPort> closedPorts, List<String> requests) {}
 
     public void routes(Router router) {
@@ -50,13 +50,13 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
                 .toList();
         int each = Math.min(Integer.parseInt(asked), REQUESTS_MAX / Math.max(1, nodes.size()));
         List<Future<NodeProxies.Report>> reports =
-                Questions.askAll(nodes, node -> () -> proxies.ask(node.id(), each), TIMEOUT);
-        List<Shown> shown = new ArrayList<>();
+                ParallelQueries.askAll(nodes, node -> () -> proxies.ask(node.id(), each), TIMEOUT);
+        List<NodeProxyStatus> shown = new ArrayList<>();
         for (int at = 0; at < nodes.size(); at++) {
             NodeProxies.Report report = reports.get(at).state() == Future.State.SUCCESS
                     ? reports.get(at).resultNow()
                     : new NodeProxies.Report("its daemon does not respond", List.of(), List.of());
-            shown.add(new Shown(
+            shown.add(new NodeProxyStatus(
                     nodes.get(at).hostname(),
                     report.problem().isEmpty()
                             ? cutOff.getOrDefault(nodes.get(at).id().value(), "")

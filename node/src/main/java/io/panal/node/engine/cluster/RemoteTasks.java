@@ -56,9 +56,9 @@ public final class RemoteTasks {
     private final NodeEngines engines;
     private final Map<Id<Node>, ReentrantLock> turns = new ConcurrentHashMap<>();
     /// The commands that were created through this manager.
-    private final Map<String, Command> commands = new LinkedHashMap<>() {
+    private final Map<String, RemoteExec> commands = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Command> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, RemoteExec> eldest) {
             return size() > COMMANDS_KEPT;
         }
     };
@@ -73,7 +73,7 @@ public final class RemoteTasks {
     private record Destination(Id<Node> node, String container, String target) {}
 
     /// @param breakage why its streams were cut, if they were
-    private record Command(Id<Node> node, Optional<User> creator, Optional<String> breakage) {}
+    private record RemoteExec(Id<Node> node, Optional<User> creator, Optional<String> breakage) {}
 
     /// Whether another node's request is about a task's container on this node; other requests are refused.
     public boolean isAboutTask(Call call) {
@@ -162,16 +162,16 @@ public final class RemoteTasks {
     }
 
     private Optional<Destination> ofCommand(Call call) throws HttpRefusal {
-        Optional<Command> known;
+        Optional<RemoteExec> known;
         synchronized (commands) {
             known = Optional.ofNullable(commands.get(call.name("id")));
         }
         Optional<User> user = Caller.current().limited();
-        if (user.isPresent() && !known.flatMap(Command::creator).equals(user)) {
+        if (user.isPresent() && !known.flatMap(RemoteExec::creator).equals(user)) {
             throw new HttpRefusal(404, "No such exec instance: " + call.name("id"));
         }
         // The client takes its status from this answer, and takes a command that still runs for a success.
-        Optional<String> breakage = known.flatMap(Command::breakage);
+        Optional<String> breakage = known.flatMap(RemoteExec::breakage);
         if (breakage.isPresent()) {
             throw new HttpRefusal(503, breakage.get());
         }
@@ -341,7 +341,7 @@ public final class RemoteTasks {
         LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(call.exchange(), reason));
         if (call.path().endsWith("/start")) {
             synchronized (commands) {
-                commands.put(call.name("id"), new Command(node, Caller.current().limited(), Optional.of(reason)));
+                commands.put(call.name("id"), new RemoteExec(node, Caller.current().limited(), Optional.of(reason)));
             }
         }
         return reason;
@@ -350,7 +350,7 @@ public final class RemoteTasks {
     /// A node that could name another node's command would get that command's input.
     private void remember(String id, Id<Node> node) throws IOException {
         synchronized (commands) {
-            if (commands.putIfAbsent(id, new Command(node, Caller.current().limited(), Optional.empty())) != null) {
+            if (commands.putIfAbsent(id, new RemoteExec(node, Caller.current().limited(), Optional.empty())) != null) {
                 throw new IOException("it named a command that exists already");
             }
         }

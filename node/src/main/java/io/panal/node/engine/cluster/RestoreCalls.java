@@ -85,7 +85,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                 call.query().text("source").isEmpty() ? name : call.query().text("source");
         boolean isAlone = call.query().isSet("only") || !source.equals(name);
         VolumeSnapshots repository = repository(call);
-        List<Planned> all =
+        List<PlannedRestore> all =
                 new ArrayList<>(List.of(plan(repository, source, call.query().text("snapshot"), isAlone)));
         for (String other : call.query().text("with").split(",", -1)) {
             String[] words = (other + "=").split("=", -1);
@@ -95,19 +95,19 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                 all.add(plan(repository, words[0], words[1], false));
             }
         }
-        Planned first = all.removeFirst();
+        PlannedRestore first = all.removeFirst();
         submit(
                 name,
-                first.request().withOthers(all.stream().map(Planned::request).toList()));
+                first.request().withOthers(all.stream().map(PlannedRestore::request).toList()));
         first.response()
                 .putArray("Others")
-                .addAll(all.stream().map(Planned::response).toList());
+                .addAll(all.stream().map(PlannedRestore::response).toList());
         return first.response();
     }
 
-    private record Planned(VolumeRequest.Restore request, ObjectNode response) {}
+    private record PlannedRestore(VolumeRequest.Restore request, ObjectNode response) {}
 
-    private static Planned plan(VolumeSnapshots repository, String source, String snapshot, boolean isAlone)
+    private static PlannedRestore plan(VolumeSnapshots repository, String source, String snapshot, boolean isAlone)
             throws IOException, InterruptedException {
         VolumeSnapshots.Choice choice = repository.choose(source, snapshot);
         Map<String, String> companions = isAlone ? Map.of() : repository.companions(source, choice.backup());
@@ -120,13 +120,13 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         response.set("Snapshot", BackupCalls.shown(choice.backup()));
         choice.newer().ifPresent(newer -> response.set("Newer", BackupCalls.shown(newer)));
         tags.changedSince(choice.backup().tags(), repository.view()).forEach(response.putArray("ChangedSecrets")::add);
-        return new Planned(request, response.set("Companions", Codec.JSON.tree(companions.keySet())));
+        return new PlannedRestore(request, response.set("Companions", Codec.JSON.tree(companions.keySet())));
     }
 
     private void submit(String name, VolumeRequest request) throws IOException {
         var submit = new ApiResult.Submit(
-                new Command.ChangeVolume(name, request), _ -> new ApiResult.Answered(200, Optional.empty()));
-        ApiResult.Answered outcome = submit.outcome(swarm.submit(submit.command()));
+                new Command.ChangeVolume(name, request), _ -> new ApiResult.HttpResult(200, Optional.empty()));
+        ApiResult.HttpResult outcome = submit.outcome(swarm.submit(submit.command()));
         if (outcome.body().isPresent()) {
             throw new HttpRefusal(
                     outcome.status(), outcome.body().get().path("message").asString(""));

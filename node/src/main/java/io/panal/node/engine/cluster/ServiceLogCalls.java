@@ -7,7 +7,7 @@ import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.LogPlan;
 import io.panal.core.access.Operation;
 import io.panal.core.api.Lookup;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
@@ -55,7 +55,7 @@ public final class ServiceLogCalls {
     private final Swarm swarm;
     private final TaskLogs logs;
 
-    private record Sources(View view, List<Holder> holders, Function<View, Collection<Task>> tasks) {}
+    private record LogSources(View view, List<Holder> holders, Function<View, Collection<Task>> tasks) {}
 
     public ServiceLogCalls(Swarm swarm, TaskLogs logs) {
         this.swarm = swarm;
@@ -66,7 +66,7 @@ public final class ServiceLogCalls {
         router.on("GET", "/services/{id}/logs", this::service).on("GET", "/tasks/{id}/logs", this::task);
         router.on("GET", Operation.SERVICE_REMOVED_LOGS.pattern(), this::removed);
         router.on("GET", Operation.TASK_INSPECT.pattern(), call -> {
-            Optional<LogHolders.Shown> kept = keptTask(call);
+            Optional<LogHolders.ServedTask> kept = keptTask(call);
             if (kept.isPresent()) {
                 call.exchange()
                         .respondJson(200, kept.get().task().json(kept.get().node()));
@@ -76,7 +76,7 @@ public final class ServiceLogCalls {
         });
     }
 
-    private Optional<LogHolders.Shown> keptTask(Call call) {
+    private Optional<LogHolders.ServedTask> keptTask(Call call) {
         View view = swarm.copy().orElse(View.EMPTY);
         return logs.kept()
                 .flatMap(search -> search.holders().shown(call.name("id"), view))
@@ -94,7 +94,7 @@ public final class ServiceLogCalls {
         if (holders.isEmpty()) {
             throw new HttpRefusal(404, "no node that responds keeps logs of a removed service " + call.name("name"));
         }
-        stream(call, false, new Sources(view, holders, _ -> List.of()));
+        stream(call, false, new LogSources(view, holders, _ -> List.of()));
     }
 
     private void service(Call call) throws IOException, InterruptedException {
@@ -105,14 +105,14 @@ public final class ServiceLogCalls {
                 .containerSpec()
                 .filter(spec -> spec.tty())
                 .isPresent();
-        stream(call, terminal, new Sources(view, search().of(service.id(), view), now -> now.tasksOf(service.id())));
+        stream(call, terminal, new LogSources(view, search().of(service.id(), view), now -> now.tasksOf(service.id())));
     }
 
     private void task(Call call) throws IOException, InterruptedException {
         View view = view();
-        Optional<LogHolders.Shown> kept = keptTask(call);
+        Optional<LogHolders.ServedTask> kept = keptTask(call);
         if (kept.isPresent()) {
-            stream(call, false, new Sources(view, List.of(kept.get().holder()), _ -> List.of()));
+            stream(call, false, new LogSources(view, List.of(kept.get().holder()), _ -> List.of()));
             return;
         }
         Task task = Lookup.task(view, call.name("id"));
@@ -120,14 +120,14 @@ public final class ServiceLogCalls {
         stream(
                 call,
                 terminal,
-                new Sources(
+                new LogSources(
                         view,
                         List.of(),
                         now -> now.tasks().find(task.id()).stream().toList()));
     }
 
     private View view() throws IOException {
-        Standing standing = swarm.standing();
+        SwarmStanding standing = swarm.standing();
         if (standing.refusal().isPresent()) {
             throw new HttpRefusal(503, standing.refusal().get());
         }
@@ -144,7 +144,7 @@ public final class ServiceLogCalls {
         }
     }
 
-    private void stream(Call call, boolean terminal, Sources requested) throws IOException, InterruptedException {
+    private void stream(Call call, boolean terminal, LogSources requested) throws IOException, InterruptedException {
         refuseTail(call.query().text("tail"));
         LogOptions options = LogOptions.of(call.query());
         String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
@@ -153,7 +153,7 @@ public final class ServiceLogCalls {
         }
     }
 
-    private void follow(LogFrames frames, LogOptions options, Sources requested)
+    private void follow(LogFrames frames, LogOptions options, LogSources requested)
             throws IOException, InterruptedException {
         MemoryOwner owner = MemoryOwner.current();
         Set<Id<Task>> started = new HashSet<>();

@@ -3,7 +3,7 @@ package io.panal.node.engine.cluster;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.volumes.BackupRuns;
@@ -17,12 +17,12 @@ import io.panal.core.setting.LabelPlace;
 import io.panal.core.store.View;
 import io.panal.core.volume.StateBackupSchedule;
 import io.panal.http.HttpRefusal;
-import io.panal.kernel.system.Held;
+import io.panal.kernel.system.HeldLock;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.node.swarm.Swarm;
 import io.panal.volumes.backup.Repository;
 import io.panal.volumes.backup.Restic;
-import io.panal.volumes.backup.Saved;
+import io.panal.volumes.backup.BackupResult;
 import io.panal.volumes.backup.SwarmBackups;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,7 +65,7 @@ final class StateBackups implements AutoCloseable {
 
     /// @param asked settings that replace the swarm's. They are stored if they contain a schedule, which may be
     ///   empty
-    Saved backUp(Map<String, String> asked) throws IOException, InterruptedException {
+    BackupResult backUp(Map<String, String> asked) throws IOException, InterruptedException {
         Instant began = Instant.now();
         View view = swarm.view();
         Map<String, String> labels = labels(view);
@@ -75,7 +75,7 @@ final class StateBackups implements AutoCloseable {
         }
         SETTINGS.forEach((parameter, label) ->
                 Optional.ofNullable(asked.get(parameter)).ifPresent(text -> labels.put(label, text)));
-        Saved saved = save(view, read(labels));
+        BackupResult saved = save(view, read(labels));
         if (asked.containsKey("schedule") || labels.equals(labels(view))) {
             SETTINGS.values().forEach(key -> labels.putIfAbsent(key, ""));
             note(labels, new Attempt(began, "", saved.notice()));
@@ -98,18 +98,18 @@ final class StateBackups implements AutoCloseable {
         return new VolumeSettings(settings);
     }
 
-    private Saved save(View view, VolumeSettings settings) throws IOException, InterruptedException {
+    private BackupResult save(View view, VolumeSettings settings) throws IOException, InterruptedException {
         if (settings.repository().isEmpty()) {
             throw new HttpRefusal(400, "the swarm has no repository for backups: name its secret with --to");
         }
         Secret secret = view.repositoryNamed(settings.repository(), Map.of())
                 .orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(settings.repository())));
         var repository = new SwarmBackups(Repository.of(secret), setup);
-        try (var _ = Held.lockInterruptibly(saving)) {
+        try (var _ = HeldLock.lockInterruptibly(saving)) {
             List<String> lacking = new ArrayList<>();
             List<SwarmBackups.Image> found = images.of(view, lacking::add);
             // An older snapshot may have the last copy of an image that is lacking.
-            Saved saved = repository.save(view, found, lacking.isEmpty() ? settings.keep() : Map.of());
+            BackupResult saved = repository.save(view, found, lacking.isEmpty() ? settings.keep() : Map.of());
             LOG.log(INFO, () -> "swarm backed up snapshot=" + saved.snapshot());
             return lacking.isEmpty()
                     ? saved
@@ -160,7 +160,7 @@ final class StateBackups implements AutoCloseable {
     private void backUpIfDue() throws IOException, InterruptedException {
         Instant began = Instant.now();
         if (StateBackupSchedule.dueSince(swarm.copy().orElse(View.EMPTY), began).isEmpty()
-                || !(swarm.standing() instanceof Standing.Manager manager)
+                || !(swarm.standing() instanceof SwarmStanding.Manager manager)
                 || !manager.leader().equals(Optional.of(manager.self()))) {
             return;
         }

@@ -46,16 +46,16 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
                 .orElseThrow(() -> new HttpRefusal(503, "only a manager knows what the swarm uses: ask a manager"));
         var subject = new SwarmUsage.Subject(
                 named(call, "node").map(name -> Lookup.node(state, name).id()),
-                new UsageReport.Question(
+                new UsageReport.Selector(
                         named(call, "service")
                                 .map(name -> Lookup.service(state, name).id().value())
                                 .orElse(""),
                         call.query().text("stack")));
-        UsageReport.Question question = subject.question();
+        UsageReport.Selector question = subject.question();
         String stack = question.service().isEmpty()
                 ? question.stack()
                 : Stacks.of(state.services().require(new Id<>(question.service())), state);
-        if (!question.equals(UsageReport.Question.HOST)
+        if (!question.equals(UsageReport.Selector.HOST)
                 && Caller.current()
                         .limited()
                         .filter(user -> !user.rights().views(stack))

@@ -19,7 +19,7 @@ import io.panal.node.engine.formats.LogOptions;
 import io.panal.node.host.ContainerDetails;
 import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.ContainerEventPublisher;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger.Level;
@@ -35,8 +35,8 @@ public final class AttachCalls {
 
     private final Containers containers;
     private final ContainerLookup lookup;
-    private final ContainerWatch watch;
-    private final Deliveries deliveries = new Deliveries();
+    private final ContainerEventPublisher watch;
+    private final OutputDeliveries deliveries = new OutputDeliveries();
 
     public AttachCalls(ContainerServices host) {
         this.containers = host.containers();
@@ -152,7 +152,7 @@ public final class AttachCalls {
         Container container = lookup.require(call.name("name"));
         // `docker run` attaches before it waits for the next exit, and `docker attach` waits before it attaches; a
         // plain `docker wait` need not wait for the slow readers that it finds.
-        Set<Deliveries.Delivery> others = condition == WaitCondition.NOT_RUNNING ? deliveries.present() : Set.of();
+        Set<OutputDeliveries.Delivery> others = condition == WaitCondition.NOT_RUNNING ? deliveries.present() : Set.of();
         try (Reply end = containers.watch(container.id(), condition);
                 OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
             ObjectNode status = waited(end);

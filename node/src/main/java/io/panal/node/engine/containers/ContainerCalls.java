@@ -17,7 +17,7 @@ import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerStarts;
-import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.LinkNames;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class ContainerCalls {
     private final LinkNames links;
     private final ContainerJson containerJson;
     private final ContainerStarts starts;
-    private final ContainerWatch watch;
+    private final ContainerEventPublisher watch;
     private final ExecCalls executions;
     private final ContainerNetworks networks;
 
@@ -105,7 +105,7 @@ public final class ContainerCalls {
         JsonBodies.list(call, shown, container -> {
             ObjectNode node = listing.entry(container, isMeasured);
             aliases.getOrDefault(container.id(), List.of()).forEach(node.withArrayProperty("Names")::add);
-            OlderContainers.list(node, call.version());
+            LegacyContainerJson.list(node, call.version());
             return node;
         });
     }
@@ -135,7 +135,7 @@ public final class ContainerCalls {
         if (call.query().isSet("size")) {
             containerJson.measure(node, container);
         }
-        OlderContainers.inspect(node, call.version());
+        LegacyContainerJson.inspect(node, call.version());
         JsonBodies.json(call, 200, node);
     }
 

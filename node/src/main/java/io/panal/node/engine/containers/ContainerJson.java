@@ -127,7 +127,7 @@ public final class ContainerJson {
 
     /// The entries of one `GET /containers/json`. Looks each image up once, because most containers share theirs.
     public final class Listing {
-        private final Map<List<Object>, ShownImage> images = new HashMap<>();
+        private final Map<List<Object>, CachedImage> images = new HashMap<>();
 
         private Listing() {}
 
@@ -136,11 +136,11 @@ public final class ContainerJson {
             ContainerDetails details = ContainerDetails.of(container);
             List<Object> key = List.of(
                     container.image(), container.plan().image(), ContainerDetails.image(container), details.isOfUser());
-            ShownImage image = images.get(key);
+            CachedImage image = images.get(key);
             if (image == null) {
                 Optional<StoredImage> made = image(container);
                 String id = imageId(container, made);
-                image = new ShownImage(made, id, called(container, details, id), manifest(made));
+                image = new CachedImage(made, id, called(container, details, id), manifest(made));
                 images.put(key, image);
             }
             ObjectNode node = listed(container, details, image);
@@ -151,9 +151,9 @@ public final class ContainerJson {
         }
     }
 
-    private record ShownImage(Optional<StoredImage> stored, String id, String called, Optional<ObjectNode> manifest) {}
+    private record CachedImage(Optional<StoredImage> stored, String id, String called, Optional<ObjectNode> manifest) {}
 
-    private ObjectNode listed(Container container, ContainerDetails details, ShownImage image) {
+    private ObjectNode listed(Container container, ContainerDetails details, CachedImage image) {
         ObjectNode node = JsonBodies.object();
         node.put("Id", container.id());
         node.putArray("Names").add("/" + container.plan().name());

@@ -30,7 +30,7 @@ public final class CreateCalls {
     }
 
     private void create(Call call) throws IOException {
-        HostRequests.Read<CreateContainer> read =
+        HostRequests.ParsedBody<CreateContainer> read =
                 HostRequests.creation(JsonBodies.text(call), call.version().minor());
         ObjectNode node = JsonBodies.object().put("Id", "");
         ArrayNode warnings = node.putArray("Warnings");

@@ -21,7 +21,7 @@ import io.panal.kernel.time.Deadline;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.ContainerEventPublisher;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
@@ -47,9 +47,9 @@ public final class ExecCalls {
 
     private final Containers containers;
     private final ContainerServices host;
-    private final ContainerWatch watch;
+    private final ContainerEventPublisher watch;
     private final SecureRandom random = new SecureRandom();
-    private final Map<String, Asked> asked = new LinkedHashMap<>();
+    private final Map<String, ExecInstance> asked = new LinkedHashMap<>();
 
     public ExecCalls(ContainerServices host) {
         this.containers = host.containers();
@@ -61,7 +61,7 @@ public final class ExecCalls {
     ///
     /// @param started empty before its start
     /// @param failure exit code if it could not be started
-    private record Asked(
+    private record ExecInstance(
             String id,
             String container,
             ExecPlan plan,
@@ -76,16 +76,16 @@ public final class ExecCalls {
             return started.isPresent() && started.get().code().isPresent();
         }
 
-        Asked startedAs(Execution execution) {
-            return new Asked(id, container, plan, detachKeys, Optional.of(execution), Optional.empty());
+        ExecInstance startedAs(Execution execution) {
+            return new ExecInstance(id, container, plan, detachKeys, Optional.of(execution), Optional.empty());
         }
 
         boolean isTried() {
             return started.isPresent() || failure.isPresent();
         }
 
-        Asked failedWith(int code) {
-            return new Asked(id, container, plan, detachKeys, Optional.empty(), Optional.of(code));
+        ExecInstance failedWith(int code) {
+            return new ExecInstance(id, container, plan, detachKeys, Optional.empty(), Optional.of(code));
         }
     }
 
@@ -100,11 +100,11 @@ public final class ExecCalls {
     synchronized List<String> of(String container) {
         return asked.values().stream()
                 .filter(exec -> exec.container().equals(container) && exec.isRunning())
-                .map(Asked::id)
+                .map(ExecInstance::id)
                 .toList();
     }
 
-    private synchronized void keep(Asked exec) {
+    private synchronized void keep(ExecInstance exec) {
         asked.put(exec.id(), exec);
         notifyAll();
         if (asked.size() > KEPT) {
@@ -112,13 +112,13 @@ public final class ExecCalls {
             asked.values().stream()
                     .filter(old -> old.failure().isPresent() || old.isEnded())
                     .findFirst()
-                    .map(Asked::id)
+                    .map(ExecInstance::id)
                     .ifPresent(asked::remove);
         }
     }
 
-    private synchronized Asked require(String id) throws HttpRefusal {
-        Asked exec = asked.get(id);
+    private synchronized ExecInstance require(String id) throws HttpRefusal {
+        ExecInstance exec = asked.get(id);
         if (exec == null) {
             throw new HttpRefusal(404, "No such exec instance: " + id);
         }
@@ -167,7 +167,7 @@ public final class ExecCalls {
         byte[] bytes = new byte[32];
         random.nextBytes(bytes);
         String id = HexFormat.of().formatHex(bytes);
-        var exec = new Asked(id, container.id(), plan, body.detachKeys(), Optional.empty(), Optional.empty());
+        var exec = new ExecInstance(id, container.id(), plan, body.detachKeys(), Optional.empty(), Optional.empty());
         keep(exec);
         publish(exec, "exec_create: " + commandLine(plan), Map.of());
         ObjectNode node = JsonBodies.object();
@@ -187,7 +187,7 @@ public final class ExecCalls {
 
     private void start(Call call) throws IOException {
         StartExecution body = JsonBodies.read(call, StartExecution.class);
-        Asked exec = require(call.name("id"));
+        ExecInstance exec = require(call.name("id"));
         Container _ = active(exec.container());
         if (exec.isTried()) {
             boolean runs = exec.isRunning();
@@ -224,7 +224,7 @@ public final class ExecCalls {
         }
     }
 
-    private void publish(Asked exec, String action, Map<String, String> further) {
+    private void publish(ExecInstance exec, String action, Map<String, String> further) {
         Map<String, String> attributes = new TreeMap<>(further);
         attributes.put("execID", exec.id());
         containers
@@ -233,11 +233,11 @@ public final class ExecCalls {
     }
 
     /// Waits for the process's end and publishes it.
-    private void follow(Asked exec, Execution execution) {
+    private void follow(ExecInstance exec, Execution execution) {
         Interrupts.runOrReturn(() -> publish(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await()))));
     }
 
-    private Execution begin(Asked exec, StartExecution how) throws IOException {
+    private Execution begin(ExecInstance exec, StartExecution how) throws IOException {
         ExecPlan plan =
                 TerminalSize.of(how.consoleSize()).map(exec.plan()::sized).orElse(exec.plan());
         try {
@@ -310,7 +310,7 @@ public final class ExecCalls {
     }
 
     /// Waits for a process's start: a client sets the size as soon as it has the head of the start's response.
-    private synchronized Asked tried(String id) throws IOException, InterruptedException {
+    private synchronized ExecInstance tried(String id) throws IOException, InterruptedException {
         Deadline deadline = Deadline.after(START_TIMEOUT);
         while (!require(id).isTried()) {
             if (deadline.isOver()) {
@@ -334,7 +334,7 @@ public final class ExecCalls {
     }
 
     private void inspect(Call call) throws IOException {
-        Asked exec = require(call.name("id"));
+        ExecInstance exec = require(call.name("id"));
         List<String> arguments = new ArrayList<>(exec.plan().arguments());
         ObjectNode node = JsonBodies.object();
         node.put("ID", exec.id());

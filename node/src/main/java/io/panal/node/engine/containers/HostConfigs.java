@@ -9,7 +9,7 @@ import io.panal.containers.plan.LogDriverOptions;
 import io.panal.containers.plan.LogPlan;
 import io.panal.containers.plan.Runtimes;
 import io.panal.containers.plan.SecurityPlan;
-import io.panal.core.api.Blanks;
+import io.panal.core.api.BlankFields;
 import io.panal.core.codec.Codec;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ContainerDetails;
@@ -72,7 +72,7 @@ final class HostConfigs {
     static ObjectNode shown(ContainerPlan plan, ContainerDetails details) {
         ObjectNode node = defaults(details.isOfTask() ? "" : "no");
         for (var asked : Codec.JSON.tree(details.hostConfig()).properties()) {
-            if (!Blanks.isBlank(asked.getValue())) {
+            if (!BlankFields.isBlank(asked.getValue())) {
                 node.set(asked.getKey(), asked.getValue());
             }
         }
@@ -107,7 +107,7 @@ final class HostConfigs {
                 "Runtime",
                 host.isolation()
                         .further()
-                        .flatMap(IsolationPlan.Further::runtime)
+                        .flatMap(IsolationPlan.ExtraSettings::runtime)
                         .orElse(Runtimes.RUNC));
         node.put("Memory", host.limits().memoryBytes());
         extraLimits(node, host.limits());

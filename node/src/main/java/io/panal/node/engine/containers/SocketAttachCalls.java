@@ -11,7 +11,7 @@ import io.panal.http.Router;
 import io.panal.http.WebSocket;
 import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.ContainerEventPublisher;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
@@ -27,7 +27,7 @@ public final class SocketAttachCalls {
 
     private final Containers containers;
     private final ContainerLookup lookup;
-    private final ContainerWatch watch;
+    private final ContainerEventPublisher watch;
 
     public SocketAttachCalls(ContainerServices host) {
         this.containers = host.containers();

@@ -14,7 +14,7 @@ import io.panal.kernel.system.CgroupLimits;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.ContainerEventPublisher;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +49,7 @@ public final class StatisticsCalls {
     private final ContainerServices host;
     private final Containers containers;
     private final ContainerLookup lookup;
-    private final ContainerWatch watch;
+    private final ContainerEventPublisher watch;
 
     public StatisticsCalls(ContainerServices host) {
         this.host = host;
@@ -144,13 +144,13 @@ public final class StatisticsCalls {
         if (stream && oneShot) {
             throw new HttpRefusal(400, "cannot have stream=true and one-shot=true");
         }
-        Optional<Measurement> before = oneShot ? Optional.empty() : sample(container);
+        Optional<ContainerStatsSample> before = oneShot ? Optional.empty() : sample(container);
         try (OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
             do {
                 if (!oneShot) {
                     Thread.sleep(SAMPLE_INTERVAL);
                 }
-                Optional<Measurement> now = sample(container);
+                Optional<ContainerStatsSample> now = sample(container);
                 ObjectNode shown = shown(container, before, now);
                 if (call.version().isAtLeast(WITH_SYSTEM)) {
                     shown.put("os_type", "linux");
@@ -163,13 +163,13 @@ public final class StatisticsCalls {
     }
 
     /// Empty if the container does not run.
-    private Optional<Measurement> sample(Container container) throws IOException {
+    private Optional<ContainerStatsSample> sample(Container container) throws IOException {
         Optional<Container> known = containers.find(container.id());
         if (known.isEmpty() || !(known.get().state() instanceof ContainerState.Running running)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new Measurement(
+            return Optional.of(new ContainerStatsSample(
                     containers.statistics(container.id()),
                     hostNanos(),
                     CgroupLimits.memoryBytes(),
@@ -202,17 +202,17 @@ public final class StatisticsCalls {
         return ticks * (1_000_000_000L / TICKS_PER_SECOND);
     }
 
-    private static ObjectNode shown(Container container, Optional<Measurement> before, Optional<Measurement> now) {
+    private static ObjectNode shown(Container container, Optional<ContainerStatsSample> before, Optional<ContainerStatsSample> now) {
         ObjectNode node = JsonBodies.object();
         node.put("name", "/" + container.plan().name());
         node.put("id", container.id());
         node.put("read", at(now));
         node.put("preread", at(before));
-        Measurement.describe(node, before, now);
+        ContainerStatsSample.describe(node, before, now);
         return node;
     }
 
-    private static String at(Optional<Measurement> measured) {
+    private static String at(Optional<ContainerStatsSample> measured) {
         return measured.map(one -> one.container().at().toString()).orElse(NEVER);
     }
 }

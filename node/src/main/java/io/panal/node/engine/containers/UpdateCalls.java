@@ -16,7 +16,7 @@ import io.panal.node.host.ContainerCreation;
 import io.panal.node.host.ContainerDetails;
 import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.RestartPolicies;
 import io.panal.node.host.UnsupportedCombinations;
 import java.io.IOException;
@@ -30,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class UpdateCalls {
     private final Containers containers;
     private final ContainerLookup lookup;
-    private final ContainerWatch watch;
+    private final ContainerEventPublisher watch;
 
     public UpdateCalls(ContainerServices host) {
         this.containers = host.containers();
@@ -43,7 +43,7 @@ public final class UpdateCalls {
     }
 
     private void update(Call call) throws IOException {
-        HostRequests.Read<UpdateContainer> read =
+        HostRequests.ParsedBody<UpdateContainer> read =
                 HostRequests.update(JsonBodies.text(call), call.version().minor());
         RestartPolicy policy = read.body().restartPolicy().orElse(new RestartPolicy("", 0));
         RestartPolicies.check(policy);

@@ -82,7 +82,7 @@ public final class VolumeCalls {
     private void create(Call call) throws IOException {
         CreateVolume body = JsonBodies.read(call, CreateVolume.class);
         String name = body.name().isEmpty() ? Volumes.freshName() : body.name();
-        var wish = new Volumes.Wish(name, body.driver(), body.driverOpts(), "");
+        var wish = new Volumes.RequestedVolume(name, body.driver(), body.driverOpts(), "");
         HostRequests.checkLabels(body.labels());
         JsonBodies.json(call, 201, shown(containerVolumes.ensure(wish, body.labels())));
     }

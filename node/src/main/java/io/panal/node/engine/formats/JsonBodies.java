@@ -63,7 +63,7 @@ public final class JsonBodies {
         call.exchange().respondEmpty(status);
     }
 
-    public static void respond(Call call, ApiResult.Answered answered) throws IOException {
+    public static void respond(Call call, ApiResult.HttpResult answered) throws IOException {
         Optional<JsonNode> body = answered.body();
         if (body.isPresent()) {
             json(call, answered.status(), body.get());
@@ -102,12 +102,12 @@ public final class JsonBodies {
     }
 
     /// Makes an element of an array.
-    public interface Element<T> {
+    public interface ElementMapper<T> {
         JsonNode of(T source) throws IOException;
     }
 
     /// Answers with an array that has one element for each source. The memory holds one element at a time.
-    public static <T> void list(Call call, List<T> sources, Element<T> element) throws IOException {
+    public static <T> void list(Call call, List<T> sources, ElementMapper<T> element) throws IOException {
         try {
             list(
                     call,

@@ -90,17 +90,17 @@ public final class ImageCalls {
             requested.add(asked.filter());
         }
         var patterns = new ImagePatterns(requested);
-        List<ImageJson.Shown> listed = new ArrayList<>();
+        List<ImageJson.NamedImage> listed = new ArrayList<>();
         Instant before = made(filters, "before").min(Comparator.naturalOrder()).orElse(Instant.MAX);
         Instant since = made(filters, "since").max(Comparator.naturalOrder()).orElse(Instant.MIN);
         Instant until = PruneFilters.earliest(filters, Instant.now()).orElse(Instant.MAX);
         Optional<Boolean> dangling = filters.flag("dangling");
-        List<ImageJson.Shown> all = imageJson.all();
+        List<ImageJson.NamedImage> all = imageJson.all();
         boolean isWhole = asked.all();
-        Ancestry ancestry = new Ancestry(store, isWhole ? all : List.of());
+        ImageAncestry ancestry = new ImageAncestry(store, isWhole ? all : List.of());
         ImageUsers users = ImageUsers.of(containers);
         SharedLayers shared = SharedLayers.of(asked.sharedSize() ? all : List.of());
-        for (ImageJson.Shown shown : all) {
+        for (ImageJson.NamedImage shown : all) {
             boolean fits = filters.labels("label", shown.image().configuration().labels())
                     && dangling.map(isDangling -> isDangling == shown.tags().isEmpty())
                             .orElse(true)
@@ -122,7 +122,7 @@ public final class ImageCalls {
             if (asked.sharedSize()) {
                 node.put("SharedSize", shared.bytesOf(shown.image()));
             }
-            OlderImages.list(node, call.version());
+            LegacyImageJson.list(node, call.version());
             return node;
         });
     }
@@ -145,7 +145,7 @@ public final class ImageCalls {
         if (asked.manifests() && asked.platform().isPresent()) {
             throw new HttpRefusal(400, "conflicting options: manifests and platform options cannot both be set");
         }
-        ImageJson.Shown shown = imageJson.shown(require(name));
+        ImageJson.NamedImage shown = imageJson.shown(require(name));
         if (asked.platform().isPresent()) {
             Platforms.check(
                     RequestedPlatforms.platform(asked.platform().get()),
@@ -153,7 +153,7 @@ public final class ImageCalls {
                     shown.tags().isEmpty() ? name : shown.tags().getFirst());
         }
         JsonNode source = ConfigurationDocument.read(store.source(shown.image()));
-        ObjectNode node = ImageJson.inspected(shown, source, new Ancestry(store, imageJson.all()).parent(shown));
+        ObjectNode node = ImageJson.inspected(shown, source, new ImageAncestry(store, imageJson.all()).parent(shown));
         // Where Docker shows a descriptor, its digest is the image's id. Here the id is the configuration's digest.
         if (asked.manifests()) {
             node.set("Descriptor", manifests.target(shown.image()));
@@ -161,19 +161,19 @@ public final class ImageCalls {
                     "Manifests",
                     manifests.all(shown.image(), ImageUsers.of(containers).of(shown.image())));
         }
-        OlderImages.inspect(node, source.path("container_config"), call.version());
+        LegacyImageJson.inspect(node, source.path("container_config"), call.version());
         JsonBodies.json(call, 200, node);
     }
 
     private void history(Call call) throws IOException {
         String name = call.name("name");
-        ImageJson.Shown shown = imageJson.shown(require(name));
+        ImageJson.NamedImage shown = imageJson.shown(require(name));
         RequestedPlatforms.require(
                 shown.image(),
                 ImageNames.familiar(name),
                 call.read(ImageParameters.History.class).platform().stream().toList());
         JsonNode source = ConfigurationDocument.read(store.source(shown.image()));
-        JsonBodies.json(call, 200, ImageJson.history(shown, source, new Ancestry(store, imageJson.all()).line(shown)));
+        JsonBodies.json(call, 200, ImageJson.history(shown, source, new ImageAncestry(store, imageJson.all()).line(shown)));
     }
 
     private void create(Call call) throws IOException {
@@ -281,7 +281,7 @@ public final class ImageCalls {
             return;
         }
         StoredImage image = require(asked);
-        ImageJson.Shown shown = imageJson.shown(image);
+        ImageJson.NamedImage shown = imageJson.shown(image);
         boolean byName = names.isName(asked);
         boolean last = !byName || shown.tags().size() <= (asked.contains("@") ? 0 : 1);
         RequestedPlatforms.require(image, ImageNames.familiar(asked), order.platforms());
@@ -356,15 +356,15 @@ public final class ImageCalls {
     }
 
     /// The images of the classic builder's steps that led only to this image, nearest first.
-    private List<ImageJson.Shown> parents(ImageJson.Shown image) throws IOException {
-        List<ImageJson.Shown> left = new ArrayList<>(imageJson.all());
-        List<ImageJson.Shown> parents = new ArrayList<>();
+    private List<ImageJson.NamedImage> parents(ImageJson.NamedImage image) throws IOException {
+        List<ImageJson.NamedImage> left = new ArrayList<>(imageJson.all());
+        List<ImageJson.NamedImage> parents = new ArrayList<>();
         ImageUsers users = ImageUsers.of(containers);
-        Optional<ImageJson.Shown> next = Optional.of(image);
+        Optional<ImageJson.NamedImage> next = Optional.of(image);
         while (next.isPresent()) {
-            Optional<ImageJson.Shown> parent = new Ancestry(store, left).parent(next.get());
+            Optional<ImageJson.NamedImage> parent = new ImageAncestry(store, left).parent(next.get());
             left.remove(next.get());
-            Ancestry others = new Ancestry(store, left);
+            ImageAncestry others = new ImageAncestry(store, left);
             next = parent.filter(above -> above.isStep() && !others.hasChildren(above));
             if (next.isPresent() && !users.of(next.get().image()).isEmpty()) {
                 next = Optional.empty();
@@ -375,10 +375,10 @@ public final class ImageCalls {
     }
 
     /// @return size in bytes of the files that only this image has
-    private long delete(ImageJson.Shown shown, List<ImageJson.Shown> parents, ArrayNode deleted) throws IOException {
-        List<ImageJson.Shown> all = new ArrayList<>(List.of(shown));
+    private long delete(ImageJson.NamedImage shown, List<ImageJson.NamedImage> parents, ArrayNode deleted) throws IOException {
+        List<ImageJson.NamedImage> all = new ArrayList<>(List.of(shown));
         all.addAll(parents);
-        for (ImageJson.Shown each : all) {
+        for (ImageJson.NamedImage each : all) {
             String id = each.image().configuration().id();
             for (String name : each.names()) {
                 untag(each.image(), name, deleted);
@@ -413,11 +413,11 @@ public final class ImageCalls {
         ObjectNode node = JsonBodies.object();
         ArrayNode deleted = node.putArray("ImagesDeleted");
         long reclaimed = store.prunePartialBlobs();
-        List<ImageJson.Shown> images = imageJson.all();
-        Ancestry ancestry = new Ancestry(store, images);
+        List<ImageJson.NamedImage> images = imageJson.all();
+        ImageAncestry ancestry = new ImageAncestry(store, images);
         ImageUsers users = ImageUsers.of(containers);
         Set<String> needed = services.needed();
-        for (ImageJson.Shown shown : images) {
+        for (ImageJson.NamedImage shown : images) {
             // Images of steps belong to the build cache, or are removed with the final image.
             boolean spare = !shown.isStep()
                     && (shown.tags().isEmpty() ? !ancestry.hasChildren(shown) : all)
@@ -435,7 +435,7 @@ public final class ImageCalls {
         JsonBodies.json(call, 200, node);
     }
 
-    private static boolean isNeeded(ImageJson.Shown shown, Set<String> needed) {
+    private static boolean isNeeded(ImageJson.NamedImage shown, Set<String> needed) {
         return needed.contains(shown.image().digest())
                 || shown.names().stream().map(NeededImages::key).anyMatch(needed::contains);
     }

@@ -34,7 +34,7 @@ public final class ImageJson {
     /// An image with all its names.
     ///
     /// @param names names in the store
-    public record Shown(StoredImage image, List<String> names) {
+    public record NamedImage(StoredImage image, List<String> names) {
         List<String> tags() {
             return names.stream()
                     .filter(name -> !name.contains("@") && !ImageStore.isInternal(name))
@@ -43,10 +43,10 @@ public final class ImageJson {
         }
 
         /// A filter by name also hides the image's other names.
-        Shown matching(ImagePatterns patterns) {
+        NamedImage matching(ImagePatterns patterns) {
             var kept = patterns.shown(
                     Stream.concat(tags().stream(), digests().stream()).toList());
-            return new Shown(
+            return new NamedImage(
                     image,
                     names.stream()
                             .filter(name -> !ImageStore.isInternal(name) && kept.contains(ImageNames.brief(name)))
@@ -67,14 +67,14 @@ public final class ImageJson {
     }
 
     /// All images, newest first.
-    public List<Shown> all() throws ContainersException {
+    public List<NamedImage> all() throws ContainersException {
         Map<String, List<StoredImage>> byId = new LinkedHashMap<>();
         for (StoredImage image : store.list()) {
             byId.computeIfAbsent(image.configuration().id(), _ -> new ArrayList<>())
                     .add(image);
         }
         return byId.values().stream()
-                .map(same -> new Shown(
+                .map(same -> new NamedImage(
                         same.getFirst(),
                         List.copyOf(new TreeSet<>(same.stream()
                                 .flatMap(image -> image.names().stream())
@@ -84,18 +84,18 @@ public final class ImageJson {
                 .toList();
     }
 
-    Shown shown(StoredImage image) throws ContainersException {
+    NamedImage shown(StoredImage image) throws ContainersException {
         return all().stream()
                 .filter(one -> one.image()
                         .configuration()
                         .id()
                         .equals(image.configuration().id()))
                 .findFirst()
-                .orElse(new Shown(image, image.names()));
+                .orElse(new NamedImage(image, image.names()));
     }
 
     /// An entry of `GET /images/json`.
-    public static ObjectNode listed(Shown shown, long containers, Optional<Shown> parent) {
+    public static ObjectNode listed(NamedImage shown, long containers, Optional<NamedImage> parent) {
         StoredImage image = shown.image();
         ObjectNode node = JsonBodies.object();
         node.put("Containers", containers);
@@ -110,7 +110,7 @@ public final class ImageJson {
         return node;
     }
 
-    private static String id(Optional<Shown> image) {
+    private static String id(Optional<NamedImage> image) {
         return image.map(shown -> shown.image().configuration().id()).orElse("");
     }
 
@@ -119,7 +119,7 @@ public final class ImageJson {
     }
 
     /// `GET /images/X/json`.
-    static ObjectNode inspected(Shown shown, JsonNode source, Optional<Shown> parent) {
+    static ObjectNode inspected(NamedImage shown, JsonNode source, Optional<NamedImage> parent) {
         StoredImage image = shown.image();
         ImageConfiguration configuration = image.configuration();
         ObjectNode node = JsonBodies.object();
@@ -170,7 +170,7 @@ public final class ImageJson {
         node.set("Entrypoint", Codec.JSON.tree(configuration.process().entrypoint()));
         node.put("WorkingDir", configuration.process().directory());
         node.set("Labels", labels(configuration));
-        node.remove(OlderImages.OF_CONTAINERS);
+        node.remove(LegacyImageJson.OF_CONTAINERS);
         List<String> empty = node.properties().stream()
                 .filter(entry -> isEmpty(entry.getValue()))
                 .map(Map.Entry::getKey)
@@ -189,14 +189,14 @@ public final class ImageJson {
     /// `GET /images/X/history`, newest first.
     ///
     /// @param line images after each step, newest first
-    static ArrayNode history(Shown shown, JsonNode source, List<Optional<Shown>> line) {
+    static ArrayNode history(NamedImage shown, JsonNode source, List<Optional<NamedImage>> line) {
         StoredImage image = shown.image();
         List<JsonNode> steps =
                 new ArrayList<>(source.path("history").valueStream().toList());
         Deque<StoredImage.Layer> layers = new ArrayDeque<>(image.layers());
         ArrayNode list = JsonBodies.object().putArray("history");
         for (JsonNode step : steps.reversed()) {
-            Optional<Shown> made = list.size() < line.size() ? line.get(list.size()) : Optional.empty();
+            Optional<NamedImage> made = list.size() < line.size() ? line.get(list.size()) : Optional.empty();
             ObjectNode node = list.addObject();
             node.put("Comment", step.path("comment").asString(""));
             node.put("Created", instant(step.path("created").asString("")));
@@ -204,7 +204,7 @@ public final class ImageJson {
             node.put("Id", made.isPresent() ? id(made) : "<missing>");
             boolean bears = !step.path("empty_layer").asBoolean(false) && !layers.isEmpty();
             node.put("Size", bears ? layers.removeLast().sizeBytes() : 0);
-            List<String> tags = made.map(Shown::tags).orElse(List.of());
+            List<String> tags = made.map(NamedImage::tags).orElse(List.of());
             node.set("Tags", tags.isEmpty() ? Codec.JSON.tree(Optional.empty()) : Codec.JSON.tree(tags));
         }
         return list;

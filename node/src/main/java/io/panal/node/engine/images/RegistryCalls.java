@@ -30,7 +30,7 @@ public final class RegistryCalls {
     public RegistryCalls(RegistryClient registries, ServiceImages services) {
         this.services = services;
         this.registries = registries;
-        this.puller = new Puller(registries, new NoContent());
+        this.puller = new Puller(registries, new NullContentSink());
     }
 
     public void routes(Router router) {

@@ -58,7 +58,7 @@ public final class SaveCalls {
     }
 
     /// Images for one archive, with the tags to store.
-    private static final class Chosen {
+    private static final class ImageSelection {
         private final Map<String, StoredImage> images = new LinkedHashMap<>();
         private final Map<String, Set<Reference>> tags = new LinkedHashMap<>();
 
@@ -78,7 +78,7 @@ public final class SaveCalls {
 
     private void save(Call call, List<String> asked) throws IOException {
         call.exchange().outlastInput();
-        Chosen chosen = new Chosen();
+        ImageSelection chosen = new ImageSelection();
         for (String text : asked) {
             choose(chosen, text);
         }
@@ -106,7 +106,7 @@ public final class SaveCalls {
     }
 
     /// A name without a tag means all tags of its repository; an id or digest means the image without tags.
-    private void choose(Chosen chosen, String text) throws IOException {
+    private void choose(ImageSelection chosen, String text) throws IOException {
         Optional<Reference> reference = reference(text);
         boolean every = reference.isPresent()
                 && reference.get().tag().isEmpty()
@@ -141,7 +141,7 @@ public final class SaveCalls {
         var lines = new ProgressLines(call.exchange());
         try (UploadedArchive scratch = uploads.empty();
                 PlainArchive archive = PlainArchive.of(call.exchange().body())) {
-            for (ArchiveLoad.Loaded loaded : ArchiveLoad.load(store, archive, scratch.archive(), platform)) {
+            for (ArchiveLoad.LoadedImage loaded : ArchiveLoad.load(store, archive, scratch.archive(), platform)) {
                 String id = loaded.image().configuration().id();
                 RequestedPlatforms.require(loaded.image(), id, asked);
                 for (Reference tag : loaded.tags()) {

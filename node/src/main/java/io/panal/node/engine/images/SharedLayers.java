@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 ///
 /// @param counts number of images that contain a layer
 public record SharedLayers(Map<StoredImage.Layer, Long> counts) {
-    public static SharedLayers of(List<ImageJson.Shown> images) {
+    public static SharedLayers of(List<ImageJson.NamedImage> images) {
         return new SharedLayers(images.stream()
                 .flatMap(shown -> shown.image().layers().stream().distinct())
                 .collect(Collectors.groupingBy(layer -> layer, Collectors.counting())));

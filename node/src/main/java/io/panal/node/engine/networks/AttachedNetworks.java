@@ -5,7 +5,7 @@ import io.panal.containers.plan.NetworkPlan;
 import io.panal.containers.plan.Owner;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.api.Lookup;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.store.View;
@@ -105,7 +105,7 @@ public final class AttachedNetworks {
                 .network(text)
                 .map(NetworkOrders.Overlay::name)
                 .or(() -> shared(text)));
-        if (known.isEmpty() && !(swarm.standing() instanceof Standing.Worker)) {
+        if (known.isEmpty() && !(swarm.standing() instanceof SwarmStanding.Worker)) {
             throw new HttpRefusal(404, "network %s not found".formatted(text));
         }
         return known.orElse(text);
@@ -130,7 +130,7 @@ public final class AttachedNetworks {
 
     private Optional<View> view() {
         try {
-            return swarm.standing() instanceof Standing.Manager ? Optional.of(swarm.view()) : Optional.empty();
+            return swarm.standing() instanceof SwarmStanding.Manager ? Optional.of(swarm.view()) : Optional.empty();
         } catch (IOException noLeader) {
             LOG.log(Level.DEBUG, () -> "networks shown by id reason=" + noLeader.getMessage());
             return Optional.empty();

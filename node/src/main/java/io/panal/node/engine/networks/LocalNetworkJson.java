@@ -97,7 +97,7 @@ final class LocalNetworkJson {
         return node;
     }
 
-    static ObjectNode shown(BuiltInNetworks.Own network, ObjectNode users, LocalNetworks local) throws IOException {
+    static ObjectNode shown(BuiltInNetworks.BuiltInNetwork network, ObjectNode users, LocalNetworks local) throws IOException {
         ObjectNode node = base(network.name(), network.id(), network.driver());
         node.set("Containers", users);
         Optional<Cidr> outside =

@@ -8,7 +8,7 @@ import io.panal.core.api.Filters;
 import io.panal.core.api.HostRequests;
 import io.panal.core.api.Lookup;
 import io.panal.core.api.Parameters;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.host.CreateNetwork;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
@@ -119,7 +119,7 @@ public final class NetworkCalls {
     /// Docker.
     private Optional<View> view() throws IOException {
         try {
-            return swarm.standing() instanceof Standing.Manager ? Optional.of(swarm.view()) : Optional.empty();
+            return swarm.standing() instanceof SwarmStanding.Manager ? Optional.of(swarm.view()) : Optional.empty();
         } catch (HttpRefusal _) {
             return swarm.copy();
         }
@@ -151,7 +151,7 @@ public final class NetworkCalls {
                 add(list, LocalNetworkJson.shown(network, JsonBodies.object()), filters);
             }
         }
-        for (BuiltInNetworks.Own network : builtIn.all()) {
+        for (BuiltInNetworks.BuiltInNetwork network : builtIn.all()) {
             if (ClusterNetworkCalls.isAsAsked(filters, false)) {
                 add(list, LocalNetworkJson.shown(network, users(network.name()), local), filters);
             }
@@ -171,7 +171,7 @@ public final class NetworkCalls {
         if (!List.of("", "local", "swarm").contains(scope)) {
             throw new HttpRefusal(404, "network %s not found".formatted(name));
         }
-        Optional<BuiltInNetworks.Own> found = builtIn.called(name);
+        Optional<BuiltInNetworks.BuiltInNetwork> found = builtIn.called(name);
         boolean hasStatus = call.version().isAtLeast(WITH_STATUS);
         Optional<ObjectNode> localJson = found.isPresent()
                 ? Optional.of(
@@ -218,7 +218,7 @@ public final class NetworkCalls {
 
     private void create(Call call) throws IOException {
         String text = JsonBodies.text(call);
-        HostRequests.Read<CreateNetwork> read =
+        HostRequests.ParsedBody<CreateNetwork> read =
                 HostRequests.network(text, call.version().minor());
         CreateNetwork body = read.body();
         String name = body.name();
@@ -247,20 +247,20 @@ public final class NetworkCalls {
             return;
         }
         switch (swarm.standing()) {
-            case Standing.Manager _ -> cluster.respond(call, text);
-            case Standing.Worker _ ->
+            case SwarmStanding.Manager _ -> cluster.respond(call, text);
+            case SwarmStanding.Worker _ ->
                 throw new HttpRefusal(
                         403,
                         "Cannot create a multi-host network from a worker node. Please create the network from a manager node.");
-            case Standing.Outside outside ->
+            case SwarmStanding.Outside outside ->
                 throw new HttpRefusal(500, outside.refusal().orElseThrow());
-            case Standing.Locked locked ->
+            case SwarmStanding.Locked locked ->
                 throw new HttpRefusal(503, locked.refusal().orElseThrow());
-            case Standing.Unusable(String reason) -> throw new HttpRefusal(503, reason);
+            case SwarmStanding.Unusable(String reason) -> throw new HttpRefusal(503, reason);
         }
     }
 
-    private void createHere(Call call, HostRequests.Read<CreateNetwork> read) throws IOException {
+    private void createHere(Call call, HostRequests.ParsedBody<CreateNetwork> read) throws IOException {
         NetworkBodies.refuseOnHost(read.body());
         NetworkRequest request = local.request(read.body());
         Optional<View> view = view();
@@ -313,7 +313,7 @@ public final class NetworkCalls {
             JsonBodies.empty(call, 204);
             return;
         }
-        if (swarm.standing() instanceof Standing.Manager) {
+        if (swarm.standing() instanceof SwarmStanding.Manager) {
             cluster.respond(call, "");
         } else {
             throw new HttpRefusal(404, "network %s not found".formatted(name));

@@ -18,7 +18,7 @@ import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerStarts;
-import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.ContainerEventPublisher;
 import io.panal.node.host.EndpointSettings;
 import io.panal.node.host.UnsupportedCombinations;
 import java.io.IOException;
@@ -30,7 +30,7 @@ public final class NetworkConnections {
     private final ContainerLookup lookup;
     private final ContainerNetworks networks;
     private final ContainerStarts starts;
-    private final ContainerWatch watch;
+    private final ContainerEventPublisher watch;
     private final AttachedNetworks attached;
     private final ComposeEndpoints composeEndpoints = new ComposeEndpoints();
 
@@ -49,7 +49,7 @@ public final class NetworkConnections {
     }
 
     @FunctionalInterface
-    private interface Change {
+    private interface NetworkChange {
         ContainerDetails of(Container container, ContainerDetails details) throws IOException;
     }
 
@@ -150,7 +150,7 @@ public final class NetworkConnections {
         }
         // A stopped container keeps the name of a network that has been removed.
         String network = ContainerDetails.of(found).networks().containsKey(name) ? name : attached.required(name);
-        Optional<ConnectEvents.Joined> joined = networks.joined(network);
+        Optional<ConnectEvents.ConnectedNetwork> joined = networks.joined(network);
         Optional<ComposeEndpoints.Network> composeNetwork = attached.findComposeNetwork(network);
         change(id, (container, details) -> {
             EndpointConfig settings = details.networks().get(network);
@@ -168,7 +168,7 @@ public final class NetworkConnections {
     }
 
     /// Stores the change with the container, then applies it if the container runs; undoes it if that fails.
-    private void change(String id, Change change) throws IOException {
+    private void change(String id, NetworkChange change) throws IOException {
         boolean _ = containers.betweenSteps(id, () -> {
             Container container = lookup.require(id);
             ContainerDetails before = ContainerDetails.of(container);

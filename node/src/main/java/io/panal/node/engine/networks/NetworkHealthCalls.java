@@ -9,7 +9,7 @@ import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
-import io.panal.kernel.system.Questions;
+import io.panal.kernel.system.ParallelQueries;
 import io.panal.network.plan.Deviation;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ContainerNetworks;
@@ -53,7 +53,7 @@ public final class NetworkHealthCalls {
     }
 
     /// A node, and the question to it.
-    private record Asked(String id, String hostname, Callable<NetworkHealth> question) {}
+    private record NodeCheck(String id, String hostname, Callable<NetworkHealth> question) {}
 
     private void respond(Call call, boolean mending) throws IOException, InterruptedException {
         List<String> requested = Filters.of(call.query(), List.of("node")).all("node");
@@ -62,10 +62,10 @@ public final class NetworkHealthCalls {
         ObjectNode response = JsonBodies.object();
         response.put("Scope", state.isPresent() ? "swarm" : "node");
         ArrayNode nodes = response.putArray("Nodes");
-        List<Asked> asked =
+        List<NodeCheck> asked =
                 state.isPresent() ? inSwarm(state.get(), requested, mending) : List.of(here(requested, mending));
         asked = call.query().text("compare").equals("false") ? List.of() : asked;
-        List<Future<NetworkHealth>> responses = Questions.askAll(asked, Asked::question, TIMEOUT);
+        List<Future<NetworkHealth>> responses = ParallelQueries.askAll(asked, NodeCheck::question, TIMEOUT);
         Map<String, String> cutOff = state.map(Problems::cutOff).orElse(Map.of());
         for (int at = 0; at < asked.size(); at++) {
             ObjectNode node = nodes.addObject();
@@ -78,7 +78,7 @@ public final class NetworkHealthCalls {
         JsonBodies.json(call, 200, response);
     }
 
-    private List<Asked> inSwarm(View state, List<String> requested, boolean mending) {
+    private List<NodeCheck> inSwarm(View state, List<String> requested, boolean mending) {
         List<Node> nodes = new ArrayList<>();
         for (String name : requested) {
             nodes.add(
@@ -88,14 +88,14 @@ public final class NetworkHealthCalls {
         return (requested.isEmpty() ? state.nodes().all() : nodes)
                 .stream()
                         .distinct()
-                        .map(node -> new Asked(
+                        .map(node -> new NodeCheck(
                                 node.id().value(),
                                 node.hostname(),
                                 () -> node.id().equals(self) ? local.health(mending) : others.examine(node, mending)))
                         .toList();
     }
 
-    private Asked here(List<String> requested, boolean mending) throws IOException {
+    private NodeCheck here(List<String> requested, boolean mending) throws IOException {
         String id = swarm.membership().nodeId();
         String hostname = HostFacts.read().hostname();
         List<String> names = List.of("self", id, hostname);
@@ -105,10 +105,10 @@ public final class NetworkHealthCalls {
                         503, "only a manager can check node %s: run this command on a manager".formatted(name));
             }
         }
-        return new Asked(id, hostname, () -> local.health(mending));
+        return new NodeCheck(id, hostname, () -> local.health(mending));
     }
 
-    private static void put(ObjectNode node, Asked asked, Future<NetworkHealth> response)
+    private static void put(ObjectNode node, NodeCheck asked, Future<NetworkHealth> response)
             throws IOException, InterruptedException {
         node.put("ID", asked.id()).put("Hostname", asked.hostname());
         NetworkHealth health = new NetworkHealth(List.of(), List.of());

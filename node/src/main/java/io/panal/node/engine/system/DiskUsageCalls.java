@@ -11,10 +11,10 @@ import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.kernel.system.FileTrees;
 import io.panal.node.engine.containers.ContainerJson;
-import io.panal.node.engine.containers.OlderContainers;
+import io.panal.node.engine.containers.LegacyContainerJson;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.images.ImageJson;
-import io.panal.node.engine.images.OlderImages;
+import io.panal.node.engine.images.LegacyImageJson;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.images.ImageUsers;
 import java.io.IOException;
@@ -34,15 +34,15 @@ public final class DiskUsageCalls {
     private static final List<String> TYPES = List.of("container", "image", "volume", "build-cache");
     private static final List<String> ENDED = List.of("created", "exited", "dead");
 
-    private static final List<Cache> CACHES = List.of(
-            new Cache("build-caches", "exec.cachemount", true),
-            new Cache("build-contexts", "source.local", true),
-            new Cache("made-images", "regular", false));
+    private static final List<BuildCacheDirectory> CACHES = List.of(
+            new BuildCacheDirectory("build-caches", "exec.cachemount", true),
+            new BuildCacheDirectory("build-contexts", "source.local", true),
+            new BuildCacheDirectory("made-images", "regular", false));
 
     /// @param directory the directory in the data root
     /// @param type BuildKit's name for such a record
     /// @param isPruned whether `docker builder prune` empties it
-    private record Cache(String directory, String type, boolean isPruned) {}
+    private record BuildCacheDirectory(String directory, String type, boolean isPruned) {}
 
     private final Containers containers;
     private final Volumes volumes;
@@ -65,7 +65,7 @@ public final class DiskUsageCalls {
     /// @param sums     whether to add sums, for API 1.52 and later
     /// @param isListed whether to list each object
     /// @param isOlder  whether to use the older fields
-    private record Form(boolean sums, boolean isListed, boolean isOlder) {}
+    private record ResponseFormat(boolean sums, boolean isListed, boolean isOlder) {}
 
     /// A kind of objects.
     ///
@@ -73,9 +73,9 @@ public final class DiskUsageCalls {
     /// @param list    its older field
     /// @param bytes   size of all of them
     /// @param free    size of an object if it is unused, otherwise 0
-    private record Kind(
+    private record UsageCategory(
             String sum, String list, long bytes, Predicate<JsonNode> isActive, ToLongFunction<JsonNode> free) {
-        void describe(ObjectNode node, ArrayNode all, Form form) {
+        void describe(ObjectNode node, ArrayNode all, ResponseFormat form) {
             if (form.isOlder()) {
                 node.set(list, all);
             }
@@ -107,7 +107,7 @@ public final class DiskUsageCalls {
         List<String> types = asked.types().isEmpty() ? TYPES : asked.types();
         boolean isOlder = asked.verbose().isEmpty();
         boolean isListed = !isOlder && Parameters.isYes("verbose", asked.verbose());
-        Form form = new Form(call.version().isAtLeast(WITH_SUMS), isListed, isOlder);
+        ResponseFormat form = new ResponseFormat(call.version().isAtLeast(WITH_SUMS), isListed, isOlder);
         ObjectNode node = JsonBodies.object();
         if (types.contains("image")) {
             images(call, node, form);
@@ -115,7 +115,7 @@ public final class DiskUsageCalls {
         if (types.contains("container")) {
             ArrayNode all = containers(call);
             long bytes = sum(all, "SizeRw");
-            new Kind(
+            new UsageCategory(
                             "ContainerUsage",
                             "Containers",
                             bytes,
@@ -128,7 +128,7 @@ public final class DiskUsageCalls {
             long bytes = all.valueStream()
                     .mapToLong(one -> one.at("/UsageData/Size").asLong(0))
                     .sum();
-            new Kind(
+            new UsageCategory(
                             "VolumeUsage",
                             "Volumes",
                             bytes,
@@ -138,7 +138,7 @@ public final class DiskUsageCalls {
         }
         if (types.contains("build-cache")) {
             ArrayNode all = buildCaches();
-            new Kind(
+            new UsageCategory(
                             "BuildCacheUsage",
                             "BuildCache",
                             sum(all, "Size"),
@@ -157,23 +157,23 @@ public final class DiskUsageCalls {
         return !ENDED.contains(container.path("State").asString(""));
     }
 
-    private void images(Call call, ObjectNode node, Form form) throws IOException {
-        List<ImageJson.Shown> images = new ImageJson(containers.images()).all();
-        ImageSpace space = ImageSpace.of(containers.images());
+    private void images(Call call, ObjectNode node, ResponseFormat form) throws IOException {
+        List<ImageJson.NamedImage> images = new ImageJson(containers.images()).all();
+        ImageDiskUsage space = ImageDiskUsage.of(containers.images());
         ImageUsers users = ImageUsers.of(containers);
         ArrayNode all = JsonBodies.object().putArray("all");
-        for (ImageJson.Shown shown : images) {
+        for (ImageJson.NamedImage shown : images) {
             int count = users.of(shown.image()).size();
             ObjectNode one = ImageJson.listed(shown, count, Optional.empty())
                     .put("Size", space.bytesOf(shown.image()))
                     .put("SharedSize", space.sharedBytesOf(shown.image()));
-            OlderImages.list(one, call.version());
+            LegacyImageJson.list(one, call.version());
             all.add(one.put("Containers", count));
         }
         if (form.isOlder()) {
             node.put("LayersSize", space.bytes());
         }
-        new Kind(
+        new UsageCategory(
                         "ImageUsage",
                         "Images",
                         space.bytes(),
@@ -189,7 +189,7 @@ public final class DiskUsageCalls {
         for (Container container : containers.list()) {
             ObjectNode one = listing.entry(container, true);
             one.put("SizeRw", one.path("SizeRw").asLong(0) + containers.logBytes(container.id()));
-            OlderContainers.list(one, call.version());
+            LegacyContainerJson.list(one, call.version());
             all.add(one);
         }
         return all;
@@ -198,7 +198,7 @@ public final class DiskUsageCalls {
     /// What builds keep besides the results of their steps, which are images.
     private ArrayNode buildCaches() throws IOException {
         ArrayNode all = JsonBodies.object().putArray("all");
-        for (Cache cache : CACHES) {
+        for (BuildCacheDirectory cache : CACHES) {
             Path directory = dataRoot.resolve(cache.directory());
             long bytes = FileTrees.sizeBytes(directory);
             if (bytes > 0) {

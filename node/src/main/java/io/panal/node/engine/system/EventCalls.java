@@ -68,12 +68,12 @@ public final class EventCalls {
                             && fits(event, filters)
                             && isKnown(event, call.version()),
                     until,
-                    new Lines(call, out));
+                    new EventWriter(call, out));
         }
     }
 
     /// Writes events in the format that the client wants.
-    private record Lines(Call call, OutputStream out) {
+    private record EventWriter(Call call, OutputStream out) {
         void write(EngineEvent event) throws IOException {
             String begin = form(call).equals(SEQUENCE) ? RECORD : "";
             String json = event.json(!call.version().isAtLeast(WITHOUT_OLD_FIELDS));
@@ -99,7 +99,7 @@ public final class EventCalls {
                 || !event.action().equals("create");
     }
 
-    private void pass(EventFeed.Listener listener, Predicate<EngineEvent> matches, Optional<Instant> until, Lines lines)
+    private void pass(EventFeed.Listener listener, Predicate<EngineEvent> matches, Optional<Instant> until, EventWriter lines)
             throws IOException, InterruptedException {
         while (true) {
             if (listener.isBehind()) {

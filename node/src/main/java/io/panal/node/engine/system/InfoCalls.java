@@ -7,7 +7,7 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.store.Containerd;
 import io.panal.containers.watch.DiskWatch;
 import io.panal.core.api.ApiJson;
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.model.Drivers;
 import io.panal.core.store.View;
 import io.panal.http.Call;
@@ -103,7 +103,7 @@ public final class InfoCalls {
         devices(node);
         warn(node);
         node.putObject("FirewallBackend").put("Driver", "nftables");
-        OlderInfo.adapt(node, call.version());
+        LegacyInfoJson.adapt(node, call.version());
         JsonBodies.json(call, 200, node);
     }
 
@@ -244,7 +244,7 @@ public final class InfoCalls {
     /// Answers without a quorum too: omits what cannot be read, and gives the reason.
     private ObjectNode swarm() {
         // Read first, because it waits until the membership has been restored after a restart.
-        Standing standing = swarm.standing();
+        SwarmStanding standing = swarm.standing();
         Swarm.Membership membership = swarm.membership();
         ObjectNode node = JsonBodies.object();
         node.put("NodeID", membership.nodeId());
@@ -261,7 +261,7 @@ public final class InfoCalls {
                     .forEach(peer ->
                             managers.addObject().put("NodeID", peer.nodeId()).put("Addr", peer.address()));
         }
-        if (standing instanceof Standing.Manager && membership.error().isEmpty()) {
+        if (standing instanceof SwarmStanding.Manager && membership.error().isEmpty()) {
             try {
                 addState(node, swarm.view());
             } catch (HttpRefusal refusal) {

@@ -1,6 +1,6 @@
 package io.panal.node.engine.system;
 
-import io.panal.core.api.Standing;
+import io.panal.core.api.SwarmStanding;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
     void write(Exposition out) {
         Swarm.Membership membership = swarm.membership();
-        Optional<Swarm.Measures> measures = swarm.measures();
+        Optional<Swarm.Metrics> measures = swarm.measures();
         measures.ifPresent(measured -> {
             out.family(Metric.SWARM_NODE_INFO)
                     .sample(Map.of("node_id", membership.nodeId(), "swarm_id", measured.swarmId()), 1);
@@ -41,23 +41,23 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
         });
         out.value(Metric.SWARM_NODE_MANAGER, membership.control() ? 1 : 0);
         Optional<View> copy = swarm.copy();
-        if (copy.isPresent() && swarm.standing() instanceof Standing.Manager standing) {
+        if (copy.isPresent() && swarm.standing() instanceof SwarmStanding.Manager standing) {
             standing(out, standing, copy.get());
             objects(out, copy.get());
             volumes(out, copy.get());
             routes(out, copy.get());
-            measures.flatMap(Swarm.Measures::seen).ifPresent(seen -> TrafficMetrics.write(out, seen));
-            measures.flatMap(Swarm.Measures::transactions)
+            measures.flatMap(Swarm.Metrics::seen).ifPresent(seen -> TrafficMetrics.write(out, seen));
+            measures.flatMap(Swarm.Metrics::transactions)
                     .ifPresent(times -> out.family(Metric.SWARM_RAFT_TRANSACTION_LATENCY_SECONDS)
                             .histogram(Map.of(), times));
-            measures.flatMap(Swarm.Measures::turnCpuTimes).ifPresent(times -> {
+            measures.flatMap(Swarm.Metrics::turnCpuTimes).ifPresent(times -> {
                 out.family(Metric.PANAL_LEADER_TURN_CPU_SECONDS).histogram(Map.of(), times);
                 out.value(Metric.PANAL_LEADER_LONGEST_TURN_CPU_SECONDS, times.longestSeconds());
             });
         }
     }
 
-    private static void standing(Exposition out, Standing.Manager standing, View view) {
+    private static void standing(Exposition out, SwarmStanding.Manager standing, View view) {
         boolean leads = standing.leader().filter(standing.self()::equals).isPresent();
         out.value(Metric.SWARM_MANAGER_LEADER, leads ? 1 : 0);
         out.value(Metric.PANAL_SWARM_HAS_LEADER, standing.leader().isPresent() ? 1 : 0);

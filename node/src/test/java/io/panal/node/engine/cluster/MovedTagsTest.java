@@ -85,13 +85,13 @@ class MovedTagsTest {
 
     @Test
     void anImageThatIsNotFoundIsDeployedWithAWarning() throws IOException {
-        MovedTags.Followed followed = follow(body("gone:1"), "");
+        MovedTags.PinResult followed = follow(body("gone:1"), "");
 
         assertThat(followed.request().body()).isEqualTo(body("gone:1"));
         assertThat(followed.warnings()).singleElement().asString().contains("manifest unknown");
     }
 
-    private MovedTags.Followed follow(String body, String login) throws IOException {
+    private MovedTags.PinResult follow(String body, String login) throws IOException {
         return tags.follow(update(body, "", login), CLIENT, view("app:1@OLD"));
     }
 

@@ -1,0 +1,31 @@
+package io.panal.builder.buildkit;
+
+import com.google.protobuf.ByteString;
+import io.panal.buildkit.files.BytesMessage;
+import io.panal.kernel.system.BlockOutput;
+import io.panal.kernel.system.Interrupts;
+import java.io.IOException;
+
+/// Sends a file's bytes to the client in pieces.
+final class ClientFileOutput extends BlockOutput {
+    static final int PIECE_BYTES = 1 << 16;
+
+    private final BlockingStream<BytesMessage, BytesMessage> client;
+
+    ClientFileOutput(BlockingStream<BytesMessage, BytesMessage> client) {
+        this.client = client;
+    }
+
+    @Override
+    public void write(byte[] bytes, int start, int length) throws IOException {
+        try {
+            for (int done = 0; done < length; done += PIECE_BYTES) {
+                client.write(BytesMessage.newBuilder()
+                        .setData(ByteString.copyFrom(bytes, start + done, Math.min(length - done, PIECE_BYTES)))
+                        .build());
+            }
+        } catch (InterruptedException _) {
+            throw Interrupts.failure("the client has left");
+        }
+    }
+}

@@ -1,0 +1,246 @@
+package io.panal.builder.buildkit;
+
+import io.grpc.StatusRuntimeException;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.buildkit.control.Exporter;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.api.Query;
+import io.panal.core.text.Printable;
+import io.panal.http.Call;
+import io.panal.http.Exchange;
+import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.Interrupts;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `POST /build?version=2`: builds for libraries and for Docker's clients before 23, which may open a session but do
+/// not use gRPC for the request.
+///
+/// Source: Docker CLI 20.10, `image/build_buildkit.go`; moby's `builder/builder-next/builder.go`.
+final class LegacyBuildEndpoint {
+    /// Parameters that only the classic builder honours, in Docker too.
+    private static final List<String> CLASSIC = List.of(
+            "memory",
+            "memswap",
+            "cpushares",
+            "cpuperiod",
+            "cpuquota",
+            "cpusetcpus",
+            "cpusetmems",
+            "isolation",
+            "securityopt");
+
+    private final AwaitedObjects<BuildSession> sessions;
+    private final Frontend frontend;
+    private final Exports exports;
+    private final Map<String, Thread> running = new ConcurrentHashMap<>();
+
+    LegacyBuildEndpoint(AwaitedObjects<BuildSession> sessions, Frontend frontend, Exports exports) {
+        this.sessions = sessions;
+        this.frontend = frontend;
+        this.exports = exports;
+    }
+
+    void cancel(Call call) throws IOException {
+        Thread build = running.get(call.query().text("id"));
+        if (build != null) {
+            build.interrupt();
+        }
+        call.exchange().respondEmpty(200);
+    }
+
+    /// @param body the context, unless the parameter `remote` names another
+    void build(Call call, Path body) throws IOException {
+        Query query = call.query();
+        Map<String, String> attributes = attributes(query);
+        List<Exporter> exporters = exporters(query);
+        BuildJob job = new BuildJob(query.text("session"), false);
+        try {
+            Exports.require(exporters, job.progress());
+        } catch (BuildException refused) {
+            throw new HttpRefusal(400, String.valueOf(refused.getMessage()));
+        }
+        for (String name : CLASSIC) {
+            if (!List.of("", "0", "default", "null", "[]").contains(query.text(name))) {
+                job.progress().warn("%s is ignored: only the classic builder honours it".formatted(name));
+            }
+        }
+        Optional<Path> context = query.text("remote").isEmpty() ? Optional.of(body) : Optional.empty();
+        String id = query.text("buildid");
+        running.put(id, Thread.currentThread());
+        try (JsonLinesResponse lines = new JsonLinesResponse(call.exchange())) {
+            Thread told = Thread.ofVirtual().name("build-progress").start(() -> tell(job.progress(), lines));
+            try {
+                StoredImage image =
+                        frontend.build(job, new Frontend.Request("dockerfile.v0", attributes, Map.of(), context));
+                BuildSession session = job.session(sessions);
+                Map<String, String> facts = exports.run(job.progress(), session, image, exporters);
+                end(job.progress(), told);
+                if (facts.containsKey("containerimage.config.digest")) {
+                    lines.aside(
+                            "moby.image.id",
+                            node -> node.putObject("aux")
+                                    .put("ID", image.configuration().id()));
+                }
+            } catch (StatusRuntimeException failed) {
+                end(job.progress(), told);
+                lines.fail(String.valueOf(failed.getStatus().getDescription()));
+            } catch (IOException failed) {
+                end(job.progress(), told);
+                lines.fail(String.valueOf(failed.getMessage()));
+            } finally {
+                job.progress().end();
+            }
+        } catch (InterruptedException _) {
+            throw Interrupts.failure("the build was cancelled");
+        } finally {
+            running.remove(id);
+        }
+    }
+
+    private static void end(BuildProgress progress, Thread told) throws InterruptedException {
+        progress.end();
+        told.join();
+    }
+
+    private static void tell(BuildProgress progress, JsonLinesResponse lines) {
+        try {
+            for (var news = progress.next(); news.isPresent(); news = progress.next()) {
+                String trace = Base64.getEncoder().encodeToString(news.get().toByteArray());
+                lines.aside("moby.buildkit.trace", node -> node.put("aux", trace));
+            }
+        } catch (IOException | InterruptedException gone) {
+            progress.end();
+        }
+    }
+
+    private static Map<String, String> attributes(Query query) throws IOException {
+        String remote = query.text("remote");
+        if (remote.equals("upload-request")) {
+            throw new HttpRefusal(501, "a context in a second request is not supported: send it as the body");
+        }
+        Map<String, String> attributes = new TreeMap<>();
+        attributes.put("context", remote.equals("client-session") ? "" : remote);
+        attributes.put("filename", query.text("dockerfile").equals(".") ? "" : query.text("dockerfile"));
+        attributes.put("target", query.text("target"));
+        attributes.put("platform", query.text("platform"));
+        attributes.put("add-hosts", String.join(",", query.all("extrahosts")));
+        attributes.put("shm-size", query.text("shmsize").equals("0") ? "" : query.text("shmsize"));
+        attributes.put("cgroup-parent", query.text("cgroupparent"));
+        attributes.put("force-network-mode", query.text("networkmode"));
+        attributes.put("ulimit", limits(json(query, "ulimits")));
+        if (query.isSet("nocache")) {
+            attributes.put("no-cache", "");
+        }
+        if (query.isSet("pull")) {
+            attributes.put("image-resolve-mode", "pull");
+        }
+        json(query, "buildargs").properties().forEach(each -> put(attributes, "build-arg:", each));
+        json(query, "labels").properties().forEach(each -> put(attributes, "label:", each));
+        return attributes;
+    }
+
+    private static void put(Map<String, String> attributes, String group, Map.Entry<String, JsonNode> each) {
+        if (!each.getValue().isNull()) {
+            attributes.put(group + each.getKey(), each.getValue().asString(""));
+        }
+    }
+
+    private static JsonNode json(Query query, String name) throws HttpRefusal {
+        try {
+            return JsonMapper.shared().readTree(query.text(name).isEmpty() ? "{}" : query.text(name));
+        } catch (JacksonException malformed) {
+            throw new HttpRefusal(400, "%s is no JSON: %s".formatted(name, malformed.getOriginalMessage()));
+        }
+    }
+
+    private static String limits(JsonNode limits) {
+        List<String> texts = new ArrayList<>();
+        for (JsonNode limit : limits) {
+            texts.add("%s=%d:%d"
+                    .formatted(
+                            limit.path("Name").asString(""),
+                            limit.path("Soft").asLong(),
+                            limit.path("Hard").asLong()));
+        }
+        return String.join(",", texts);
+    }
+
+    private static List<Exporter> exporters(Query query) throws HttpRefusal {
+        List<Exporter> exporters = new ArrayList<>();
+        String tags = String.join(",", query.all("t"));
+        for (JsonNode output : json(query, "outputs")) {
+            Exporter.Builder exporter =
+                    Exporter.newBuilder().setType(output.path("Type").asString(""));
+            output.path("Attrs")
+                    .properties()
+                    .forEach(each ->
+                            exporter.putAttrs(each.getKey(), each.getValue().asString("")));
+            if (exporter.getType().equals("cacheonly")) {
+                return List.of();
+            }
+            if (List.of("moby", "image").contains(exporter.getType()) && !tags.isEmpty()) {
+                exporter.putAttrs("name", tags);
+            }
+            exporters.add(exporter.build());
+        }
+        if (exporters.isEmpty()) {
+            exporters.add(
+                    Exporter.newBuilder().setType("moby").putAttrs("name", tags).build());
+        }
+        return exporters;
+    }
+
+    /// Writes one JSON object for each line; the response begins with the first.
+    private static final class JsonLinesResponse implements AutoCloseable {
+        private final Exchange exchange;
+        private Optional<OutputStream> out = Optional.empty();
+
+        JsonLinesResponse(Exchange exchange) {
+            this.exchange = exchange;
+        }
+
+        interface MessageFiller {
+            void fill(ObjectNode node);
+        }
+
+        void aside(String id, MessageFiller filling) throws IOException {
+            ObjectNode node = JsonMapper.shared().createObjectNode().put("id", id);
+            filling.fill(node);
+            send(node);
+        }
+
+        void fail(String message) throws IOException {
+            ObjectNode node = JsonMapper.shared().createObjectNode();
+            node.putObject("errorDetail").put("message", Printable.lines(message));
+            send(node.put("error", Printable.lines(message)));
+        }
+
+        private synchronized void send(ObjectNode node) throws IOException {
+            OutputStream open = out.isPresent() ? out.get() : exchange.stream(200, Exchange.JSON);
+            out = Optional.of(open);
+            open.write((node + "\r\n").getBytes(StandardCharsets.UTF_8));
+            open.flush();
+        }
+
+        @Override
+        public synchronized void close() throws IOException {
+            if (out.isPresent()) {
+                out.get().close();
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.panal.builder.buildkit;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.buildkit.ops.Definition;
+import io.panal.buildkit.ops.Input;
+import io.panal.buildkit.ops.Op;
+import io.panal.buildkit.ops.OpMetadata;
+import io.panal.buildkit.ops.SourceOp;
+import io.panal.containers.store.StoredImage;
+import io.panal.images.reference.Digest;
+import java.io.IOException;
+import java.util.Optional;
+
+/// Reads and writes BuildKit's instructions (LLB) if they only refer to an image.
+///
+/// A client uses them to pass the result of one build to another: `additional_contexts: [base=service:base]` in a
+/// compose file.
+final class LlbDefinitions {
+    private static final String IMAGE = "docker-image://";
+
+    private LlbDefinitions() {}
+
+    static Definition of(StoredImage image) {
+        ByteString source = Op.newBuilder()
+                .setSource(SourceOp.newBuilder().setIdentifier(IMAGE + image.digest()))
+                .build()
+                .toByteString();
+        String digest = Digest.of(source.toByteArray()).toString();
+        // The last operation only refers to the result.
+        ByteString last = Op.newBuilder()
+                .addInputs(Input.newBuilder().setDigest(digest))
+                .build()
+                .toByteString();
+        return Definition.newBuilder()
+                .addDef(source)
+                .addDef(last)
+                .putMetadata(digest, OpMetadata.getDefaultInstance())
+                .build();
+    }
+
+    /// Returns the name or id of the image that the definition refers to.
+    static String image(Definition definition) throws IOException {
+        Optional<String> found = Optional.empty();
+        for (ByteString bytes : definition.getDefList()) {
+            Op op = op(bytes);
+            if (op.hasSource() && op.getSource().getIdentifier().startsWith(IMAGE) && found.isEmpty()) {
+                found = Optional.of(op.getSource().getIdentifier().substring(IMAGE.length()));
+            } else if (op.hasSource()
+                    || op.getInputsCount() != 1
+                    || !op.getUnknownFields().asMap().isEmpty()) {
+                throw refused();
+            }
+        }
+        return found.orElseThrow(LlbDefinitions::refused);
+    }
+
+    private static Op op(ByteString bytes) throws IOException {
+        try {
+            return Op.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new BuildException("malformed instructions: " + malformed.getMessage());
+        }
+    }
+
+    private static BuildException refused() {
+        return UnsupportedFeatures.needed("a build from BuildKit's own instructions (LLB)");
+    }
+}

@@ -1,0 +1,38 @@
+package io.panal.cli.command;
+
+import io.panal.client.engine.DockerContexts;
+import io.panal.client.session.CommandFailure;
+import java.util.List;
+import java.util.Set;
+
+/// Commands that the docker client has and `panal` does not. The error message tells the user the docker command.
+///
+/// Source: `docker --help` of version 28.5.
+final class DockerOnlyCommands {
+    private static final Set<String> ALL = Set.of("""
+            attach build builder buildx commit compose container context cp create diff exec export history
+            image images import inspect kill load login logout logs manifest pause plugin port ps pull push rename
+            restart rm rmi run save search start stats stop system tag top trust unpause update wait""".split("\\s"));
+
+    private DockerOnlyCommands() {}
+
+    /// The error message for an unknown command.
+    static CommandFailure unknown(String program, List<String> words, Session session) {
+        String first = words.getFirst();
+        if (!ALL.contains(first)) {
+            return CommandFailure.because("%1$s: unknown command: %1$s %2$s\n\nRun '%1$s --help' for more information"
+                    .formatted(program, first));
+        }
+        String host = session.variable("DOCKER_HOST").isEmpty() ? "DOCKER_HOST=%s ".formatted(session.usualHost()) : "";
+        try {
+            host = session.context().equals(DockerContexts.DEFAULT)
+                    ? host
+                    : "DOCKER_CONTEXT=%s ".formatted(session.context());
+        } catch (CommandFailure unread) {
+            return unread;
+        }
+        return CommandFailure.because(
+                "%s has no command %s. Use the docker client with the same daemon:\n\n  %sdocker %s"
+                        .formatted(program, first, host, String.join(" ", words)));
+    }
+}

@@ -1,0 +1,67 @@
+package io.panal.cli.machine;
+
+import io.panal.client.session.CommandFailure;
+import io.panal.kernel.system.CommandThreads;
+import io.panal.machines.model.MachineName;
+import io.panal.machines.model.StepProgress;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+
+/// Runs the same action on several machines at once.
+final class ParallelActions {
+    private ParallelActions() {}
+
+    /// The action on one machine.
+    @FunctionalInterface
+    interface MachineAction {
+        void to(MachineName name) throws IOException;
+    }
+
+    /// Runs the action on all machines. After the last has finished, it throws an exception with a line for each
+    /// failure.
+    static void apply(List<MachineName> names, MachineAction deed) throws CommandFailure {
+        var deeds = new ArrayList<Future<String>>();
+        var reasons = new ArrayList<String>();
+        try (var threads = CommandThreads.perTask()) {
+            for (var name : names) {
+                deeds.add(threads.submit(() -> reason(name, deed)));
+            }
+            for (var done : deeds) {
+                var reason = done.get();
+                if (!reason.isEmpty()) {
+                    reasons.add(reason);
+                }
+            }
+        } catch (ExecutionException bug) {
+            throw new IllegalStateException(bug.getCause());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw CommandFailure.because("interrupted");
+        }
+        if (!reasons.isEmpty()) {
+            throw CommandFailure.because(String.join("\n", reasons));
+        }
+    }
+
+    private static String reason(MachineName name, MachineAction deed) {
+        try {
+            deed.to(name);
+            return "";
+        } catch (IOException failure) {
+            return String.valueOf(failure.getMessage());
+        }
+    }
+
+    /// Prints each step; with several machines, after the machine's name.
+    static StepProgress printing(PrintStream out, int machines) {
+        return (name, step) -> {
+            var named = machines == 1 || step.contains("\"" + name + "\"") || step.startsWith("(" + name + ")");
+            out.println(named ? step : "(%s) %s".formatted(name, step));
+            out.flush();
+        };
+    }
+}

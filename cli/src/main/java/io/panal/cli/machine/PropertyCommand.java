@@ -1,0 +1,89 @@
+package io.panal.cli.machine;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage.Arity;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.codec.Release;
+import io.panal.machines.Machines;
+import io.panal.machines.model.MachineFailure;
+import io.panal.machines.model.MachineName;
+import io.panal.machines.model.MachineState;
+import java.io.IOException;
+import java.time.Duration;
+
+/// Commands that print one line for each machine: `ip`, `status`, `url`, `version`.
+final class PropertyCommand implements Subcommand.Action {
+    private static final String NAMES = "[OPTIONS] [NAME...]";
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final Property fact;
+
+    private PropertyCommand(Property fact) {
+        this.fact = fact;
+    }
+
+    @FunctionalInterface
+    private interface Property {
+        String of(MachineName name, Machines machines) throws IOException;
+    }
+
+    static Subcommand address() {
+        return command(
+                "ip",
+                "Get the IP address of a machine",
+                (name, machines) ->
+                        running(name, machines).existing(name).address().toString());
+    }
+
+    static Subcommand status() {
+        return command(
+                "status",
+                "Get the status of a machine",
+                (name, machines) -> machines.state(name).text());
+    }
+
+    static Subcommand url() {
+        return command(
+                "url",
+                "Get the URL of a machine",
+                (name, machines) -> running(name, machines).existing(name).url());
+    }
+
+    /// Without a name, prints this program's own version.
+    static Subcommand version() {
+        var ofEngine = new PropertyCommand((name, machines) ->
+                running(name, machines).engine(machines.existing(name), TIMEOUT).version());
+        return new Subcommand.Leaf(
+                Storages.usage(
+                        "version", NAMES, "Show the version, or the version of a machine's engine", "", Arity.ANY),
+                (arguments, session) -> {
+                    if (arguments.operands().isEmpty()) {
+                        session.out().println("panal machine version " + Release.CURRENT);
+                        return 0;
+                    }
+                    return ofEngine.run(arguments, session);
+                });
+    }
+
+    private static Subcommand command(String name, String summary, Property fact) {
+        return new Subcommand.Leaf(Storages.usage(name, NAMES, summary, "", Arity.ANY), new PropertyCommand(fact));
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        var machines = Storages.open(arguments, session);
+        for (var name : Storages.named(arguments, machines)) {
+            session.out().println(fact.of(name, machines));
+        }
+        return 0;
+    }
+
+    private static Machines running(MachineName name, Machines machines) throws IOException {
+        if (machines.state(name) != MachineState.RUNNING) {
+            throw new MachineFailure("Host is not running");
+        }
+        return machines;
+    }
+}

@@ -1,0 +1,287 @@
+package io.panal.cli.service;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.Session;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The additions, removals and settings of `service update` in a spec.
+final class SpecUpdater {
+    private final Arguments given;
+    private final Session session;
+    private final SpecEditor spec;
+
+    SpecUpdater(Arguments given, Session session, SpecEditor spec) {
+        this.given = given;
+        this.session = session;
+        this.spec = spec;
+    }
+
+    void apply() throws CommandFailure, IOException {
+        labels("label", spec.tree(), true);
+        labels("container-label", spec.container(), false);
+        labels("sysctl", spec.container(), false);
+        environment();
+        if (given.has("args")) {
+            SpecEditor.put(spec.container(), "Args", SpecEditor.words(given.text("args")));
+        }
+        spec.set(given);
+        mode();
+        mounts();
+        placement();
+        names();
+        capabilities();
+        limits();
+        files(ObjectIds.Kind.SECRET, "secret", "Secrets");
+        files(ObjectIds.Kind.CONFIG, "config", "Configs");
+        networks();
+        ports();
+        if (given.isOn("force")) {
+            spec.task().put("ForceUpdate", spec.task().number("ForceUpdate") + 1);
+        }
+    }
+
+    private boolean touches(String flag) {
+        return given.has(flag + "-add") || given.has(flag + "-rm");
+    }
+
+    private void labels(String flag, JsonObject holder, boolean keepEmpty) {
+        if (!touches(flag)) {
+            return;
+        }
+        String name = flag.equals("sysctl") ? "Sysctls" : "Labels";
+        Map<String, String> labels = new LinkedHashMap<>(holder.strings(name));
+        given.all(flag + "-rm").forEach(labels::remove);
+        labels.putAll(KeyValues.map(given.all(flag + "-add")));
+        if (keepEmpty) {
+            holder.put(name, labels);
+        } else {
+            SpecEditor.put(holder, name, labels);
+        }
+    }
+
+    private void environment() throws CommandFailure {
+        if (!touches("env")) {
+            return;
+        }
+        Map<String, String> byKey = new LinkedHashMap<>();
+        for (String pair : spec.container().texts("Env")) {
+            byKey.put(KeyValues.key(pair), pair);
+        }
+        given.all("env-rm").forEach(byKey::remove);
+        for (String pair : ListOptions.variables(given, "env-add")) {
+            byKey.put(KeyValues.key(pair), KeyValues.completed(pair, session::variable));
+        }
+        SpecEditor.put(spec.container(), "Env", List.copyOf(byKey.values()));
+    }
+
+    private void mode() throws CommandFailure {
+        JsonObject mode = spec.tree().tree("Mode");
+        if (given.has("replicas")) {
+            if (mode.has("Replicated")) {
+                mode.tree("Replicated").put("Replicas", Long.parseLong(given.text("replicas")));
+            } else if (mode.has("ReplicatedJob")) {
+                mode.tree("ReplicatedJob").put("TotalCompletions", Long.parseLong(given.text("replicas")));
+            } else {
+                throw CommandFailure.because("replicas can only be used with replicated or replicated-job mode");
+            }
+        }
+        if (given.has("max-concurrent")) {
+            if (!mode.has("ReplicatedJob")) {
+                throw CommandFailure.because("max-concurrent can only be used with replicated-job mode");
+            }
+            mode.tree("ReplicatedJob").put("MaxConcurrent", Long.parseLong(given.text("max-concurrent")));
+        }
+    }
+
+    private void mounts() throws CommandFailure {
+        if (!touches("mount")) {
+            return;
+        }
+        Map<String, JsonObject> byTarget = new LinkedHashMap<>();
+        for (JsonObject mount : new MountOption(given, "mount-add").all()) {
+            if (byTarget.put(mount.text("Target"), mount) != null) {
+                throw CommandFailure.because("duplicate mount target");
+            }
+        }
+        for (JsonObject mount : spec.container().trees("Mounts")) {
+            byTarget.putIfAbsent(mount.text("Target"), mount);
+        }
+        given.all("mount-rm").forEach(byTarget::remove);
+        List<JsonObject> mounts = new ArrayList<>(byTarget.values());
+        mounts.sort(Comparator.comparing((JsonObject mount) -> mount.text("Source"))
+                .thenComparing(mount -> mount.text("Target")));
+        SpecEditor.putAll(spec.container(), "Mounts", mounts);
+    }
+
+    private void placement() throws CommandFailure {
+        JsonObject placement = spec.placement();
+        if (touches("constraint")) {
+            List<String> constraints = new ArrayList<>(placement.texts("Constraints"));
+            constraints.addAll(given.all("constraint-add"));
+            constraints.removeAll(given.all("constraint-rm"));
+            constraints.sort(Comparator.naturalOrder());
+            SpecEditor.put(placement, "Constraints", constraints);
+        }
+        if (touches("placement-pref")) {
+            Set<JsonObject> removed = new HashSet<>(ListOptions.preferences(given, "placement-pref-rm"));
+            List<JsonObject> preferences = new ArrayList<>(placement.trees("Preferences"));
+            preferences.removeIf(removed::contains);
+            preferences.addAll(ListOptions.preferences(given, "placement-pref-add"));
+            SpecEditor.putAll(placement, "Preferences", preferences);
+        }
+        if (touches("generic-resource")) {
+            JsonObject reservations = spec.task().make("Resources.Reservations");
+            List<JsonObject> resources = new ArrayList<>(reservations.trees("GenericResources"));
+            List<String> removed = given.all("generic-resource-rm");
+            resources.removeIf(resource -> removed.contains(resource.text("DiscreteResourceSpec.Kind"))
+                    || removed.contains(resource.text("NamedResourceSpec.Kind")));
+            resources.addAll(ListOptions.genericResources(given.all("generic-resource-add")));
+            SpecEditor.putAll(reservations, "GenericResources", resources);
+        }
+    }
+
+    private void names() throws CommandFailure {
+        // A stack's service has no such object, and an empty one would replace its tasks.
+        if (touches("dns") || touches("dns-search") || touches("dns-option")) {
+            JsonObject names = spec.container().make("DNSConfig");
+            strings("dns", names, "Nameservers");
+            strings("dns-search", names, "Search");
+            strings("dns-option", names, "Options");
+        }
+        strings("group", spec.container(), "Groups");
+        if (touches("host")) {
+            Set<String> hosts = new TreeSet<>(spec.container().texts("Hosts"));
+            List<String> removed = given.all("host-rm");
+            hosts.removeIf(line -> isRemoved(line, removed));
+            hosts.addAll(ListOptions.hosts(given, "host-add"));
+            SpecEditor.put(spec.container(), "Hosts", List.copyOf(hosts));
+        }
+    }
+
+    /// A line `ip host` can be selected by `host:ip` or by `host`.
+    private static boolean isRemoved(String line, List<String> removed) {
+        int blank = line.indexOf(' ');
+        String ip = line.substring(0, Math.max(0, blank));
+        String host = line.substring(blank + 1);
+        return removed.contains(host + ":" + ip) || removed.contains(host);
+    }
+
+    private void strings(String flag, JsonObject holder, String name) {
+        if (touches(flag)) {
+            Set<String> all = new TreeSet<>(holder.texts(name));
+            given.all(flag + "-rm").forEach(all::remove);
+            all.addAll(given.all(flag + "-add"));
+            SpecEditor.put(holder, name, List.copyOf(all));
+        }
+    }
+
+    private void capabilities() {
+        if (!given.has("cap-add") && !given.has("cap-drop")) {
+            return;
+        }
+        JsonObject container = spec.container();
+        Set<String> added = ListOptions.capabilities(given.all("cap-add"));
+        Set<String> dropped = ListOptions.capabilities(given.all("cap-drop"));
+        dropped.removeAll(added);
+        TreeSet<String> had = new TreeSet<>(container.texts("CapabilityAdd"));
+        TreeSet<String> lacked = new TreeSet<>(container.texts("CapabilityDrop"));
+        if (added.remove("RESET")) {
+            had.clear();
+        }
+        if (dropped.remove("RESET")) {
+            lacked.clear();
+        }
+        // Adding a capability that was dropped first removes it from the dropped ones, and vice versa.
+        TreeSet<String> back = new TreeSet<>(lacked);
+        back.retainAll(added);
+        TreeSet<String> gone = new TreeSet<>(had);
+        gone.retainAll(dropped);
+        lacked.removeAll(added);
+        had.removeAll(dropped);
+        added.removeAll(back);
+        dropped.removeAll(gone);
+        had.addAll(added);
+        lacked.addAll(dropped);
+        SpecEditor.put(container, "CapabilityAdd", List.copyOf(had));
+        SpecEditor.put(container, "CapabilityDrop", List.copyOf(lacked));
+    }
+
+    private void limits() throws CommandFailure {
+        if (!touches("ulimit")) {
+            return;
+        }
+        Map<String, JsonObject> byName = new TreeMap<>();
+        for (JsonObject limit : spec.container().trees("Ulimits")) {
+            byName.put(limit.text("Name"), limit);
+        }
+        given.all("ulimit-rm").forEach(byName::remove);
+        for (JsonObject limit : ListOptions.limits(given, "ulimit-add")) {
+            byName.put(limit.text("Name"), limit);
+        }
+        SpecEditor.putAll(spec.container(), "Ulimits", List.copyOf(byName.values()));
+    }
+
+    private void files(ObjectIds.Kind kind, String flag, String name) throws CommandFailure, IOException {
+        if (!touches(flag)) {
+            return;
+        }
+        List<JsonObject> files = new ArrayList<>(spec.container().trees(name));
+        List<String> removed = given.all(flag + "-rm");
+        files.removeIf(file -> removed.contains(file.text(kind.nameMember())));
+        files.addAll(ObjectIds.files(kind, given, flag + "-add", session.engine()));
+        SpecEditor.putAll(spec.container(), name, files);
+    }
+
+    private void networks() throws CommandFailure, IOException {
+        if (!touches("network")) {
+            return;
+        }
+        Set<String> removed = new HashSet<>();
+        for (String network : given.all("network-rm")) {
+            removed.add(ObjectIds.networkId(session.engine(), network));
+        }
+        List<JsonObject> networks = new ArrayList<>(spec.task().trees("Networks"));
+        networks.removeIf(network -> removed.contains(network.text("Target")));
+        for (JsonObject added : ObjectIds.networks(given, "network-add", session.engine())) {
+            networks.removeIf(network -> network.text("Target").equals(added.text("Target")));
+            networks.add(added);
+        }
+        networks.sort(Comparator.comparing(network -> network.text("Target")));
+        SpecEditor.putAll(spec.task(), "Networks", networks);
+    }
+
+    private void ports() throws CommandFailure {
+        if (!touches("publish")) {
+            return;
+        }
+        JsonObject endpoint = spec.tree().make("EndpointSpec");
+        List<JsonObject> removed = new PortOption(given, "publish-rm").all();
+        Map<String, JsonObject> byIdentity = new LinkedHashMap<>();
+        for (JsonObject port : endpoint.trees("Ports")) {
+            boolean goes = false;
+            for (JsonObject other : removed) {
+                goes |= PortOption.isSame(port, other);
+            }
+            if (!goes) {
+                byIdentity.put(PortOption.identity(port), port);
+            }
+        }
+        for (JsonObject port : new PortOption(given, "publish-add").all()) {
+            byIdentity.putIfAbsent(PortOption.identity(port), port);
+        }
+        List<JsonObject> ports = new ArrayList<>(byIdentity.values());
+        ports.sort(Comparator.comparing(PortOption::identity));
+        SpecEditor.putAll(endpoint, "Ports", ports);
+    }
+}

@@ -1,0 +1,132 @@
+package io.panal.cli.swarm;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.OptionFiles;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.ProgressDisplay;
+import io.panal.client.progress.ProgressPoller;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.Hashes;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.util.List;
+
+/// `swarm ca`: prints the root certificate, or rotates it.
+final class SwarmCa implements Subcommand.Action {
+    private static final CommandUsage USAGE = CommandUsage.of(
+            "panal swarm ca", "[OPTIONS]", "Display and rotate the root CA", """
+            --ca-cert pem-file   Path to the PEM-formatted root CA certificate to use for the new cluster
+            --ca-key pem-file   Path to the PEM-formatted root CA key to use for the new cluster
+            --cert-expiry duration   Validity period for node certificates (ns|us|ms|s|m|h) (default 2160h0m0s)
+            -d, --detach   Exit immediately instead of waiting for the root rotation to converge
+            --external-ca external-ca   Specifications of one or more certificate signing endpoints
+            -q, --quiet   Suppress progress output
+            --rotate   Rotate the swarm CA - if no certificate or key are provided, new ones will be generated
+            """, CommandUsage.Arity.NONE);
+    private static final String ROOT = "desired root digest";
+    private static final String CERTIFICATES = "  rotated TLS certificates";
+    private static final String ROOTS = "  rotated CA certificates";
+
+    private SwarmCa() {}
+
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new SwarmCa());
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
+        if (!arguments.isOn("rotate")) {
+            for (String option : List.of("ca-cert", "ca-key", "cert-expiry", "external-ca")) {
+                if (arguments.has(option)) {
+                    throw CommandFailure.because(
+                            "`--" + option + "` flag requires the `--rotate` flag to update the CA");
+                }
+            }
+            show(session, swarm);
+            return 0;
+        }
+        change(arguments, swarm.tree("Spec"));
+        SwarmOptions.send(session.engine(), swarm, SwarmOptions.Rotation.NOTHING);
+        if (arguments.isOn("detach")) {
+            return 0;
+        }
+        watch(session, arguments.isOn("quiet"));
+        if (!arguments.isOn("quiet")) {
+            show(session, session.engine().get(Operation.SWARM_INSPECT));
+        }
+        return 0;
+    }
+
+    private static void show(Session session, JsonObject swarm) throws CommandFailure {
+        String root = swarm.text("TLSInfo.TrustRoot");
+        if (root.isEmpty()) {
+            throw CommandFailure.because("No CA information available");
+        }
+        session.out().println(root.strip());
+    }
+
+    private static void change(Arguments arguments, JsonObject spec) throws CommandFailure {
+        if (arguments.has("ca-key") && !arguments.has("ca-cert")) {
+            throw CommandFailure.because("the --ca-key flag requires that a --ca-cert flag and/or --external-ca flag "
+                    + "be provided as well");
+        }
+        if (arguments.has("external-ca") && !arguments.has("ca-cert")) {
+            throw CommandFailure.because(
+                    "--external-ca needs --ca-cert with the external CA's root; to keep the present root, use swarm update --external-ca");
+        }
+        if (arguments.has("ca-cert") && !arguments.has("ca-key") && !arguments.has("external-ca")) {
+            throw CommandFailure.because("--ca-cert needs --ca-key or --external-ca");
+        }
+        SwarmOptions.applyAuthority(arguments, spec);
+        JsonObject authority = spec.make("CAConfig");
+        authority.put("ForceRotate", authority.number("ForceRotate") + 1);
+        if (arguments.has("ca-cert")) {
+            authority.put("SigningCACert", OptionFiles.read(arguments.text("ca-cert")));
+        }
+        if (arguments.has("ca-key")) {
+            authority.put("SigningCAKey", OptionFiles.read(arguments.text("ca-key")));
+        }
+    }
+
+    private static void watch(Session session, boolean quiet) throws CommandFailure, IOException {
+        var display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
+        display.line(ROOT, "");
+        display.line(CERTIFICATES, "");
+        display.line(ROOTS, " ");
+        var engine = session.engine();
+        var done = new boolean[1];
+        ProgressPoller.until(
+                session,
+                () -> {
+                    JsonObject swarm = engine.get(Operation.SWARM_INSPECT);
+                    if (done[0]) {
+                        return true;
+                    }
+                    done[0] = look(display, swarm, engine.list(Operation.NODE_LIST));
+                    return false;
+                },
+                () -> display.message("", "Operation continuing in background."));
+    }
+
+    private static boolean look(ProgressDisplay display, JsonObject swarm, List<JsonObject> nodes) {
+        JsonObject expected = swarm.tree("TLSInfo");
+        display.line(ROOT, "sha256:" + Hashes.hex(expected.text("TrustRoot")));
+        int certificates = 0;
+        int roots = 0;
+        for (JsonObject node : nodes) {
+            JsonObject held = node.tree("Description.TLSInfo");
+            boolean issued = held.text("CertIssuerPublicKey").equals(expected.text("CertIssuerPublicKey"))
+                    && held.text("CertIssuerSubject").equals(expected.text("CertIssuerSubject"));
+            certificates += issued ? 1 : 0;
+            roots += held.text("TrustRoot").equals(expected.text("TrustRoot")) ? 1 : 0;
+        }
+        boolean issuedAll = certificates == nodes.size() && !swarm.isTrue("RootRotationInProgress");
+        display.bar(CERTIFICATES, "", certificates, nodes.size(), "nodes");
+        display.bar(ROOTS, "", issuedAll ? roots : 0, nodes.size(), "nodes");
+        return issuedAll && roots == nodes.size();
+    }
+}

@@ -1,0 +1,149 @@
+package io.panal.cli.swarm;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.OptionFiles;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
+import io.panal.core.text.Durations;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The options that change the swarm's spec, and the request for it.
+final class SwarmOptions {
+    static final String OPTIONS = """
+            --cert-expiry duration   Validity period for node certificates (ns|us|ms|s|m|h) (default 2160h0m0s)
+            --dispatcher-heartbeat duration   Dispatcher heartbeat period (ns|us|ms|s|m|h) (default 5s)
+            --external-ca external-ca   Specifications of one or more certificate signing endpoints
+            """;
+    static final String RAFT_OPTIONS = """
+            --max-snapshots uint   Number of additional Raft snapshots to retain
+            --snapshot-interval uint   Number of log entries between Raft snapshots (default 10000)
+            --task-history-limit int   Task history retention limit (default 5)
+            """;
+
+    /// What an update of the swarm replaces.
+    enum Rotation {
+        NOTHING,
+        WORKER_TOKEN,
+        MANAGER_TOKEN,
+        UNLOCK_KEY
+    }
+
+    private SwarmOptions() {}
+
+    /// Applies all options that were given to a spec.
+    static void apply(Arguments arguments, JsonObject spec) throws CommandFailure {
+        if (arguments.has("task-history-limit")) {
+            spec.make("Orchestration").put("TaskHistoryRetentionLimit", whole(arguments, "task-history-limit"));
+        }
+        if (arguments.has("snapshot-interval")) {
+            spec.make("Raft").put("SnapshotInterval", whole(arguments, "snapshot-interval"));
+        }
+        if (arguments.has("max-snapshots")) {
+            spec.make("Raft").put("KeepOldSnapshots", whole(arguments, "max-snapshots"));
+        }
+        if (arguments.has("dispatcher-heartbeat")) {
+            spec.make("Dispatcher").put("HeartbeatPeriod", duration(arguments, "dispatcher-heartbeat"));
+        }
+        applyAuthority(arguments, spec);
+        if (arguments.has("autolock")) {
+            spec.make("EncryptionConfig").put("AutoLockManagers", arguments.isOn("autolock"));
+        }
+    }
+
+    /// Applies the options for certificates to a spec.
+    static void applyAuthority(Arguments arguments, JsonObject spec) throws CommandFailure {
+        if (arguments.has("cert-expiry")) {
+            spec.make("CAConfig").put("NodeCertExpiry", duration(arguments, "cert-expiry"));
+        }
+        if (arguments.has("external-ca")) {
+            spec.make("CAConfig").put("ExternalCAs", authorities(arguments));
+        }
+    }
+
+    private static long whole(Arguments arguments, String name) {
+        return Long.parseUnsignedLong(arguments.text(name));
+    }
+
+    private static long duration(Arguments arguments, String name) {
+        return Durations.parse(arguments.text(name)).orElseThrow().toNanos();
+    }
+
+    private static List<Map<String, @Nullable Object>> authorities(Arguments arguments) throws CommandFailure {
+        List<Map<String, @Nullable Object>> all = new ArrayList<>();
+        for (String value : arguments.all("external-ca")) {
+            JsonObject authority = JsonObject.empty().put("Protocol", "").put("URL", "");
+            for (String field : value.split(",", -1)) {
+                int equals = field.indexOf('=');
+                if (equals < 0) {
+                    throw arguments.invalid(
+                            "external-ca", value, "invalid field '" + field + "' must be a key=value pair");
+                }
+                authorityField(arguments, value, authority, field.substring(0, equals), field.substring(equals + 1));
+            }
+            if (authority.text("Protocol").isEmpty()) {
+                throw arguments.invalid("external-ca", value, "the external-ca option needs a protocol= parameter");
+            }
+            if (authority.text("URL").isEmpty()) {
+                throw arguments.invalid("external-ca", value, "the external-ca option needs a url= parameter");
+            }
+            all.add(authority.map());
+        }
+        return all;
+    }
+
+    private static void authorityField(
+            Arguments arguments, String whole, JsonObject authority, String key, String value) throws CommandFailure {
+        switch (key.toLowerCase(Locale.ROOT)) {
+            case "protocol" -> {
+                if (!value.equalsIgnoreCase("cfssl")) {
+                    throw arguments.invalid("external-ca", whole, "unrecognized external CA protocol " + value);
+                }
+                authority.put("Protocol", "cfssl");
+            }
+            case "url" -> authority.put("URL", value);
+            case "cacert" -> authority.put("CACert", OptionFiles.read(value));
+            default -> authority.make("Options").put(key, value);
+        }
+    }
+
+    /// Sends a changed spec with the version that was read.
+    static void send(EngineClient engine, JsonObject swarm, Rotation rotation) throws IOException {
+        RequestPath query = RequestPath.of(Operation.SWARM_UPDATE)
+                .with("version", swarm.number("Version.Index"))
+                .with("rotateWorkerToken", rotation == Rotation.WORKER_TOKEN)
+                .with("rotateManagerToken", rotation == Rotation.MANAGER_TOKEN)
+                .with("rotateManagerUnlockKey", rotation == Rotation.UNLOCK_KEY);
+        engine.post(query, swarm.tree("Spec").map());
+    }
+
+    /// An address to listen on, with its port.
+    static String listenAddress(Arguments arguments) {
+        String address = arguments.text("listen-addr", "0.0.0.0:2377");
+        boolean hasPort =
+                address.lastIndexOf(':') > address.lastIndexOf(']') && address.indexOf(':') == address.lastIndexOf(':');
+        boolean bracketed = address.startsWith("[") && address.lastIndexOf(':') > address.lastIndexOf(']');
+        return hasPort || bracketed ? address : address + ":2377";
+    }
+
+    /// The value of `--availability`, or empty.
+    static String availability(Arguments arguments) throws CommandFailure {
+        if (!arguments.has("availability")) {
+            return "";
+        }
+        String availability = arguments.text("availability").toLowerCase(Locale.ROOT);
+        return switch (availability) {
+            case "active", "pause", "drain" -> availability;
+            default ->
+                throw CommandFailure.because("invalid availability \"" + arguments.text("availability")
+                        + "\", only active, pause and drain are supported");
+        };
+    }
+}

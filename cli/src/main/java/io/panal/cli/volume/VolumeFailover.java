@@ -1,0 +1,124 @@
+package io.panal.cli.volume;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Confirmation;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
+import io.panal.core.model.Standby;
+import io.panal.core.text.Durations;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Set;
+
+/// `volume takeover`.
+final class VolumeFailover {
+    private VolumeFailover() {}
+
+    static Subcommand command() {
+        var usage = CommandUsage.of(
+                "panal volume takeover",
+                "[OPTIONS] VOLUME",
+                "Start the services of a lost node's volume on its standby",
+                """
+                -f, --force   Do not prompt for confirmation
+                -q, --quiet   Suppress progress output
+                """,
+                CommandUsage.Arity.ONE);
+        return new Subcommand.Leaf(usage, VolumeFailover::run);
+    }
+
+    private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        String name = arguments.operand(0);
+        JsonObject volume = VolumeCommands.volume(session.engine(), name);
+        if (!volume.text("Standby.Refusal").isEmpty()) {
+            throw CommandFailure.because(volume.text("Standby.Refusal"));
+        }
+        // Without a standby, the leader says why not.
+        if (volume.has("Standby")) {
+            session.out().print(loss(volume, session.now()));
+            if (!arguments.isOn("force") && !Confirmation.given(session, "Are you sure you want to continue? [y/N] ")) {
+                throw CommandFailure.because("volume %s stays as it was: answer y, or use --force".formatted(name));
+            }
+        }
+        new TransferWatch(
+                        session, name, Set.of(begin(volume, session)), TransferWatch.TAKEOVER, arguments.isOn("quiet"))
+                .await();
+        return 0;
+    }
+
+    static boolean isPossible(JsonObject volume) {
+        return volume.has("Standby") && volume.text("Standby.Refusal").isEmpty();
+    }
+
+    /// @return the id of its outcome
+    static String begin(JsonObject volume, Session session) throws CommandFailure, IOException {
+        RequestPath path =
+                RequestPath.of(Operation.VOLUME_TAKEOVER, volume.text("Name")).with("version", volume.number("Epoch"));
+        return session.engine().post(path, null).text("ID");
+    }
+
+    /// Lines that say what a take-over gives up.
+    static String loss(JsonObject volume, Instant now) {
+        JsonObject standby = volume.tree("Standby");
+        String owner = volume.text("Hostname");
+        Instant copiedAt = Instant.parse(standby.text("CopiedAt"));
+        String span = standby.has("LostAt") && !standby.isTrue("HasExtendedLease")
+                ? ": %s until it was found down, and what it may have written afterwards"
+                        .formatted(age(standby, Instant.parse(standby.text("LostAt"))))
+                : "";
+        String loss = "What %s has written since then will be lost%s.".formatted(owner, span);
+        if (standby.has("LossSeconds")) {
+            loss = standby.number("LossSeconds") == 0
+                    ? "No task has written since then, so nothing is lost."
+                    : "What %s has written since then will be lost: %s.".formatted(owner, describeLoss(standby));
+        }
+        if (volume.isTrue("IsUnwritable")) {
+            loss = "A last round first tries to read the newer writes from the disk of %s. If that fails:\n%s"
+                    .formatted(owner, loss);
+        }
+        if (standby.isTrue("HasExtendedLease")) {
+            loss +=
+                    "\nOnly the daemon of %s was stopped: start it, and nothing is lost. Otherwise the services wait up to 4 minutes for its lease."
+                            .formatted(owner);
+        } else if (standby.isTrue("IsStopPlanned")) {
+            loss += "\n%s was stopped in order: if you wait for it, nothing is lost.".formatted(owner);
+        }
+        String lines = """
+                The standby on %s has %s as of %s (%s ago).
+                %s
+                """.formatted(
+                        standby.text("Hostname"),
+                        String.join(", ", standby.texts("Volumes")),
+                        copiedAt.truncatedTo(ChronoUnit.SECONDS),
+                        age(standby, now),
+                        loss);
+        return standby.isTrue("IsFenced") || !standby.has("LostAt")
+                ? lines
+                : lines
+                        + "WARNING! If %s is only cut off, its tasks still run: switch it off first.\n"
+                                .formatted(owner);
+    }
+
+    /// Returns what a standby lacks, such as `no write` or `up to 36s of writes`.
+    ///
+    /// @param standby a volume's `Standby` or `LastTakeover`, with `LossSeconds`
+    static String describeLoss(JsonObject standby) {
+        return Standby.describeLoss(Duration.ofSeconds(standby.number("LossSeconds")));
+    }
+
+    /// The age of a standby's copy, such as `14 s` or `3 hours`.
+    static String age(JsonObject standby, Instant now) {
+        long seconds = Math.max(
+                0,
+                Duration.between(Instant.parse(standby.text("CopiedAt")), now).toSeconds());
+        return seconds < 180 ? seconds + " s" : Durations.human(seconds).toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,110 @@
+package io.panal.client.deploy;
+
+import static io.panal.client.deploy.ComposeKeyWriter.copy;
+import static io.panal.client.deploy.ComposeKeyWriter.put;
+
+import io.panal.client.json.JsonObject;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// The top-level networks, volumes, secrets and configs of a [ProjectWriter]. Defining one returns its key.
+final class DefinitionsWriter {
+    private final String stack;
+    private final JsonObject root;
+
+    /// For each section, the keys by the names in the swarm.
+    private final Map<String, Map<String, String>> keys = new HashMap<>();
+
+    DefinitionsWriter(String stack, JsonObject root) {
+        this.stack = stack;
+        this.root = root;
+    }
+
+    String external(String section, String name) {
+        return define(section, name, JsonObject.empty().put("external", true));
+    }
+
+    String network(JsonObject network) {
+        // A stack can only create overlays.
+        if (!isOfStack(network.strings("Labels"))
+                || !PreflightChecks.driver(network).equals("overlay")) {
+            return external("networks", network.text("Name"));
+        }
+        JsonObject written = ComposeKeyWriter.of(network, "Attachable=attachable Internal=internal EnableIPv6=enable_ipv6");
+        written.map().values().removeIf(Boolean.FALSE::equals);
+        put(written, "driver_opts", PreflightChecks.options(network));
+        put(written, "labels", withoutStack(network.strings("Labels")));
+        put(written, "ipam.driver", network.text("IPAM.Driver").equals("default") ? null : network.at("IPAM.Driver"));
+        copy(network, written, "IPAM.Options=ipam.options");
+        List<?> subnets = network.trees("IPAM.Config").stream()
+                .map(DefinitionsWriter::subnet)
+                .map(JsonObject::map)
+                .toList();
+        put(written, "ipam.config", subnets);
+        return define("networks", network.text("Name"), written);
+    }
+
+    /// Writes a subnet without the gateway that a swarm chooses anyway: the docker client refuses that key.
+    private static JsonObject subnet(JsonObject subnet) {
+        JsonObject written = ComposeKeyWriter.of(
+                subnet, "Subnet=subnet IPRange=ip_range Gateway=gateway AuxiliaryAddresses=aux_addresses");
+        if (written.map().keySet().equals(Set.of("subnet", "gateway"))
+                && address(subnet.text("Gateway"))
+                        .equals(address(subnet.text("Subnet")).add(BigInteger.ONE))) {
+            written.map().remove("gateway");
+        }
+        return written;
+    }
+
+    private static BigInteger address(String text) {
+        return new BigInteger(1, InetAddress.ofLiteral(text.split("/", 2)[0]).getAddress());
+    }
+
+    /// @param labels those that all mounts of the volume have
+    String volume(JsonObject mount, Map<String, String> labels) {
+        JsonObject written =
+                ComposeKeyWriter.of(mount.tree("VolumeOptions.DriverConfig"), "Name=driver Options=driver_opts");
+        put(written, "labels", withoutStack(labels));
+        return define("volumes", mount.text("Source"), written);
+    }
+
+    boolean isOfStack(Map<String, String> labels) {
+        return stack.equals(labels.get(CurrentStack.LABEL));
+    }
+
+    /// Without the label that each deployment adds.
+    Map<String, String> withoutStack(Map<String, String> labels) {
+        Map<String, String> rest = new TreeMap<>(labels);
+        rest.remove(CurrentStack.LABEL, stack);
+        return rest;
+    }
+
+    String shortName(String name) {
+        return (name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name)
+                .replaceAll("[^A-Za-z0-9_.-]+", "-");
+    }
+
+    private String define(String section, String name, JsonObject definition) {
+        Map<String, String> known = keys.computeIfAbsent(section, _ -> new HashMap<>());
+        String key = known.get(name);
+        if (key != null) {
+            return key;
+        }
+        // `shop_data` and `data` have the same short name.
+        key = shortName(name);
+        for (int number = 2; known.containsValue(key); number++) {
+            key = shortName(name) + "-" + number;
+        }
+        known.put(name, key);
+        if (definition.has("external") || !name.equals(stack + "_" + key)) {
+            definition.put("name", name);
+        }
+        root.make(section).put(key, definition);
+        return key;
+    }
+}

@@ -1,0 +1,67 @@
+package io.panal.client.deploy;
+
+import io.panal.client.json.JsonObject;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Label;
+import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.ServiceExtensions.Condition;
+import io.panal.core.model.ServiceExtensions.Dependency;
+import io.panal.core.model.ServiceSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Writes the label with a service's dependencies as the key `depends_on`.
+final class DependsOnWriter {
+    private static final Dependency PLAIN = new Dependency(Condition.SERVICE_STARTED, Optional.of(true), false);
+
+    private DependsOnWriter() {}
+
+    /// Returns a list if no dependency has options, because the docker client reads only that form.
+    ///
+    /// @return empty if the key would deploy something else than the label, as for a service of another stack
+    static Optional<Object> of(Map<String, String> labels, RunningStack stack) {
+        String label = labels.get(Label.DEPENDS_ON.key());
+        if (label == null) {
+            return Optional.empty();
+        }
+        Map<String, String> onlyLabel = Map.of(Label.DEPENDS_ON.key(), label);
+        ServiceExtensions extensions = Codec.JSON
+                .read(Codec.JSON.write(Map.of("Labels", onlyLabel)), ServiceSpec.class)
+                .extensions();
+        Map<String, Dependency> dependencies = extensions.dependsOn();
+        if (!extensions.labels().equals(onlyLabel)
+                || !dependencies.entrySet().stream()
+                        .allMatch(entry -> fitsKey(entry.getKey(), entry.getValue(), stack))) {
+            return Optional.empty();
+        }
+        Map<String, Object> written = new TreeMap<>();
+        dependencies.forEach((name, dependency) -> written.put(
+                name.substring(stack.name().length() + 1), options(dependency).map()));
+        return Optional.of(
+                dependencies.values().stream().allMatch(PLAIN::equals) ? List.copyOf(written.keySet()) : written);
+    }
+
+    private static boolean fitsKey(String name, Dependency dependency, RunningStack stack) {
+        // The key would turn a service whose completion is awaited into a job.
+        boolean needsJob = dependency.condition() == Condition.SERVICE_COMPLETED_SUCCESSFULLY;
+        return dependency.required().isPresent()
+                && name.startsWith(stack.name() + "_")
+                && stack.services().stream()
+                        .filter(service -> service.text("Spec.Name").equals(name))
+                        .anyMatch(service -> !needsJob || !service.has("Spec.Mode.Replicated"));
+    }
+
+    private static JsonObject options(Dependency dependency) {
+        JsonObject options =
+                JsonObject.empty().put("condition", dependency.condition().word());
+        if (!dependency.isRequired()) {
+            options.put("required", false);
+        }
+        if (dependency.restart()) {
+            options.put("restart", true);
+        }
+        return options;
+    }
+}

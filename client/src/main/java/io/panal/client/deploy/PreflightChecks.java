@@ -1,0 +1,317 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
+import io.panal.compose.stack.StackPlan;
+import io.panal.compose.tree.Problem;
+import io.panal.core.access.Operation;
+import io.panal.core.model.Cluster.ClusterSpec;
+import io.panal.core.model.Label;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.Settings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Finds what the swarm would refuse, before anything is changed.
+final class PreflightChecks {
+    private static final String VXLAN = "com.docker.network.driver.overlay.vxlanid_list";
+
+    private PreflightChecks() {}
+
+    /// @return a sentence for each problem
+    static List<String> of(CurrentStack present, TargetStack target) {
+        List<String> refusals = new ArrayList<>();
+        for (ObjectKind kind : ObjectKind.FILES) {
+            target.of(kind).forEach(file -> size(kind, file, refusals));
+        }
+        for (JsonObject network : target.of(ObjectKind.NETWORK)) {
+            JsonObject existing = present.of(ObjectKind.NETWORK).get(network.text("Name"));
+            if (existing != null) {
+                network(network, existing, refusals);
+            }
+        }
+        for (JsonObject spec : target.services()) {
+            JsonObject service = present.services().get(spec.text("Name"));
+            if (service != null) {
+                mode(spec, service, refusals);
+            }
+        }
+        target.pins().forEach(pin -> pin(pin, present, target, refusals));
+        return refusals;
+    }
+
+    /// A deployment from another node would start the service there, without the data that it has written.
+    private static void pin(StackPlan.Pin pin, CurrentStack present, TargetStack target, List<String> refusals) {
+        List<String> desired = target.services().stream()
+                .filter(spec -> spec.text("Name").equals(pin.service()))
+                .flatMap(spec -> spec.texts("TaskTemplate.Placement.Constraints").stream())
+                .toList();
+        JsonObject task = present.services()
+                .getOrDefault(pin.service(), JsonObject.empty())
+                .tree("Spec.TaskTemplate");
+        Optional<String> previous = task.texts("Placement.Constraints").stream()
+                .filter(constraint -> constraint.startsWith("node.id==") && !desired.contains(constraint))
+                .findFirst();
+        for (JsonObject mount : task.trees("ContainerSpec.Mounts")) {
+            if (previous.isPresent()
+                    && mount.text("Type").equals("bind")
+                    && pin.data().equals(Optional.of(mount.text("Target")))) {
+                refusals.add(("%s: service %s has its data in %s on another node (%s): deploy on that node, with"
+                                + " constraints that allow it; or remove"
+                                + " the service with `panal service rm %2$s`, copy the data here, and deploy again")
+                        .formatted(pin.place(), pin.service(), mount.text("Source"), previous.get()));
+            }
+        }
+    }
+
+    /// Finds the services that need rights on their hosts which the swarm does not allow.
+    ///
+    /// @return a line for each, and one command that allows all; empty if nothing is missing
+    static List<String> rights(ParallelRequests requests, List<DeploymentStep> services) throws IOException {
+        Map<String, Set<String>> needed = new TreeMap<>();
+        for (DeploymentStep step : services) {
+            Settings.ofService(step.spec().strings("Labels"))
+                    .extensions()
+                    .ofTask()
+                    .ifPresent(task -> needed.put(step.subject(), task.needed()));
+        }
+        if (needed.isEmpty()) {
+            return List.of();
+        }
+        ParallelRequests.EngineCall<JsonObject> swarm = engine -> engine.get(Operation.SWARM_INSPECT);
+        Set<String> allowed = ClusterSpec.allowed(
+                requests.<JsonObject>all(List.of(swarm)).getFirst().strings("Spec.Labels"));
+        Set<String> all = new TreeSet<>(allowed);
+        List<String> refusals = new ArrayList<>();
+        needed.forEach((service, rights) -> {
+            rights.removeAll(allowed);
+            all.addAll(rights);
+            if (!rights.isEmpty()) {
+                refusals.add(service + ": this swarm does not allow services to use " + String.join(", ", rights));
+            }
+        });
+        if (!refusals.isEmpty()) {
+            refusals.add("To allow it, type: panal swarm update --allow " + String.join(",", all));
+        }
+        return refusals;
+    }
+
+    /// Asks what the swarm would deny to a user who is no administrator.
+    ///
+    /// @return a line for each service
+    static List<String> denials(ParallelRequests requests, Changes changes) throws IOException {
+        ParallelRequests.EngineCall<Boolean> isUser = engine -> {
+            try {
+                return engine.get(Operation.SYSTEM_WHOAMI).has("Key");
+            } catch (RefusedException docker) {
+                return false;
+            }
+        };
+        if (changes.services().isEmpty()
+                || !requests.<Boolean>all(List.of(isUser)).getFirst()) {
+            return List.of();
+        }
+        List<String> made =
+                changes.parts().stream().map(DeploymentStep::subject).toList();
+        return requests
+                .all(changes.services().stream()
+                        .<ParallelRequests.EngineCall<String>>map(step -> engine -> denial(engine, step, made))
+                        .toList())
+                .stream()
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+
+    private static String denial(EngineClient engine, DeploymentStep step, List<String> made) throws IOException {
+        JsonObject spec = step.spec().copy();
+        JsonObject task = spec.tree("TaskTemplate");
+        task.put(
+                "Networks",
+                task.trees("Networks").stream()
+                        .filter(network -> !made.contains("network " + network.text("Target")))
+                        .map(JsonObject::map)
+                        .toList());
+        for (ObjectKind kind : ObjectKind.FILES) {
+            JsonObject container = task.tree("ContainerSpec");
+            container.put(
+                    kind.references(),
+                    container.trees(kind.references()).stream()
+                            .filter(reference ->
+                                    !reference.text(kind.idMember()).isEmpty())
+                            .map(JsonObject::map)
+                            .toList());
+        }
+        try {
+            engine.post(Operation.SERVICE_CHECK, spec.map());
+            return "";
+        } catch (RefusedException refused) {
+            return refused.status() == 403 ? step.subject() + ": " + refused.getMessage() : "";
+        }
+    }
+
+    /// Finds the ports that services outside the stack already publish. Within the stack, ports may change hands.
+    ///
+    /// @return a line for each
+    static List<String> ports(ParallelRequests requests, CurrentStack present, List<DeploymentStep> services)
+            throws IOException {
+        if (services.stream().noneMatch(step -> step.spec().has("EndpointSpec.Ports"))) {
+            return List.of();
+        }
+        ParallelRequests.EngineCall<List<JsonObject>> all = engine -> engine.list(Operation.SERVICE_LIST);
+        List<String> refusals = new ArrayList<>();
+        for (JsonObject other : requests.<List<JsonObject>>all(List.of(all)).getFirst()) {
+            String name = other.text("Spec.Name");
+            List<PortConfig> taken = present.services().containsKey(name) ? List.of() : ports(other, "Endpoint.Ports");
+            for (DeploymentStep step : services) {
+                ports(step.spec(), "EndpointSpec.Ports").stream()
+                        .filter(port -> taken.stream().anyMatch(port::excludes))
+                        .forEach(port -> refusals.add(
+                                "%s: port %d is already in use by service %s; publish another port, or remove it there"
+                                        .formatted(step.subject(), port.publishedPort(), name)));
+            }
+        }
+        return refusals;
+    }
+
+    private static List<PortConfig> ports(JsonObject object, String path) {
+        return object.trees(path).stream()
+                .map(port -> new PortConfig(
+                        port.text("Name"),
+                        PortConfig.Protocol.of(port.text("Protocol")),
+                        (int) port.number("TargetPort"),
+                        (int) port.number("PublishedPort"),
+                        PortConfig.PublishMode.of(port.text("PublishMode"))))
+                .toList();
+    }
+
+    /// Harmless differences that cannot be applied.
+    static List<String> remarks(CurrentStack present, TargetStack target) {
+        List<String> remarks = new ArrayList<>();
+        for (JsonObject network : target.of(ObjectKind.NETWORK)) {
+            JsonObject existing = present.of(ObjectKind.NETWORK).get(network.text("Name"));
+            if (existing != null && !existing.strings("Labels").equals(network.strings("Labels"))) {
+                remarks.add("network %s keeps its labels %s: a network cannot be changed"
+                        .formatted(network.text("Name"), existing.strings("Labels")));
+            }
+        }
+        for (JsonObject spec : target.services()) {
+            JsonObject existing = present.services().getOrDefault(spec.text("Name"), JsonObject.empty());
+            boolean asksForZero = spec.has("Mode.Replicated.Replicas") && spec.number("Mode.Replicated.Replicas") == 0;
+            if (asksForZero
+                    && spec.strings("Labels").containsKey(Label.SCALE_MAX.key())
+                    && existing.has("Spec")
+                    && !existing.isTrue("Stopped")) {
+                remarks.add(
+                        "service %1$s scales by load, so `replicas: 0` does not stop it: `panal service scale %1$s=0` does"
+                                .formatted(spec.text("Name")));
+            }
+        }
+        return remarks;
+    }
+
+    /// The external objects that the swarm lacks, each with its place in the file.
+    static List<Problem> missing(CurrentStack present, TargetStack target) {
+        return target.outside().stream()
+                .filter(other -> !present.outside(other.kind()).containsKey(other.name()))
+                .map(other -> new Problem(other.place(), "", missing(other)))
+                .toList();
+    }
+
+    private static String missing(TargetStack.External other) {
+        String create = switch (other.kind()) {
+            case NETWORK -> "network create --driver overlay " + other.name();
+            case SECRET -> "secret create " + other.name() + " FILE";
+            case CONFIG -> "config create " + other.name() + " FILE";
+        };
+        return "external %s %s does not exist; create it with `panal %s`"
+                .formatted(other.kind().word(), other.name(), create);
+    }
+
+    private static void size(ObjectKind kind, JsonObject file, List<String> refusals) {
+        int bytes = Base64.getDecoder().decode(file.text("Data")).length;
+        boolean hasDriver = file.has("Driver.Name");
+        if (bytes >= kind.limitBytes()) {
+            refusals.add("%s %s has %d bytes; the limit is %d"
+                    .formatted(kind.word(), file.text("Name"), bytes, kind.limitBytes()));
+        } else if (bytes == 0 && !hasDriver) {
+            refusals.add("%s %s is empty; a swarm does not store empty ones".formatted(kind.word(), file.text("Name")));
+        }
+    }
+
+    /// Networks are immutable.
+    private static void network(JsonObject desired, JsonObject existing, List<String> refusals) {
+        Map<String, String> differences = new HashMap<>();
+        for (String member : List.of("Internal", "Attachable", "EnableIPv6")) {
+            compare(
+                    member,
+                    Boolean.toString(desired.isTrue(member)),
+                    Boolean.toString(existing.isTrue(member)),
+                    differences);
+        }
+        compare("Driver", driver(desired), driver(existing), differences);
+        compare("Options", options(desired).toString(), options(existing).toString(), differences);
+        desired.trees("IPAM.Config").forEach(subnet -> subnet(subnet, existing, differences));
+        differences.forEach((member, words) -> refusals.add(
+                "network %s cannot be changed: its %s is %s; use another name, or remove the stack first with `panal stack rm`"
+                        .formatted(desired.text("Name"), member, words)));
+    }
+
+    /// What the file leaves open is the swarm's choice.
+    private static void subnet(JsonObject desired, JsonObject network, Map<String, String> differences) {
+        for (String member : List.of("Subnet", "IPRange", "Gateway")) {
+            List<String> actual = network.trees("IPAM.Config").stream()
+                    .map(subnet -> subnet.text(member))
+                    .toList();
+            if (!desired.text(member).isEmpty() && !actual.contains(desired.text(member))) {
+                compare(member, desired.text(member), actual.toString(), differences);
+                return;
+            }
+        }
+    }
+
+    /// Without the VXLAN ids, which each swarm chooses for itself.
+    static Map<String, String> options(JsonObject network) {
+        Map<String, String> options = new TreeMap<>(network.strings("Options"));
+        options.remove(VXLAN);
+        return options;
+    }
+
+    static String driver(JsonObject network) {
+        return network.text("Driver").isEmpty() ? "overlay" : network.text("Driver");
+    }
+
+    private static void compare(String member, String desired, String actual, Map<String, String> differences) {
+        if (!desired.equals(actual)) {
+            differences.put(member, actual + ", and the file says " + desired);
+        }
+    }
+
+    private static void mode(JsonObject spec, JsonObject service, List<String> refusals) {
+        String desired = modeOf(spec);
+        String currentMode = modeOf(service.tree("Spec"));
+        if (!desired.equals(currentMode)) {
+            refusals.add("service %1$s cannot change from %2$s to %3$s; remove it first with `panal service rm %1$s`"
+                    .formatted(spec.text("Name"), currentMode, desired));
+        }
+    }
+
+    private static String modeOf(JsonObject spec) {
+        JsonObject mode = spec.tree("Mode");
+        for (String name : List.of("Global", "GlobalJob", "ReplicatedJob")) {
+            if (mode.has(name)) {
+                return name;
+            }
+        }
+        return "Replicated";
+    }
+}

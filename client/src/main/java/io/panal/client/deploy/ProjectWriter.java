@@ -1,0 +1,275 @@
+package io.panal.client.deploy;
+
+import static io.panal.client.deploy.ComposeKeyWriter.copy;
+import static io.panal.client.deploy.ComposeKeyWriter.put;
+
+import io.panal.client.json.JsonObject;
+import io.panal.compose.stack.StackPlan;
+import io.panal.compose.tree.Place;
+import io.panal.compose.tree.Scalar;
+import io.panal.core.model.Label;
+import io.panal.core.model.Network.NetworkSpec;
+import io.panal.core.text.ImageNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Writes services' specifications back as a compose project. Secrets and configs are external in it.
+final class ProjectWriter {
+    private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
+    private static final String VOLUME_LABELS = "VolumeOptions.Labels";
+    private static final String TMPFS_OPTIONS = "TmpfsOptions.Options";
+
+    /// Members that need no other form; `*` stands for the container's specification.
+    private static final String KEYS = """
+            *Command=entrypoint *Args=command *Env=environment *Hostname=hostname *Dir=working_dir *User=user
+            *Groups=group_add *Init=init *StopSignal=stop_signal *StopGracePeriod=stop_grace_period *TTY=tty
+            *OpenStdin=stdin_open *ReadOnly=read_only *DNSConfig.Nameservers=dns *DNSConfig.Search=dns_search
+            *DNSConfig.Options=dns_opt *Sysctls=sysctls *CapabilityAdd=cap_add *CapabilityDrop=cap_drop
+            *OomScoreAdj=oom_score_adj *Healthcheck.Test=healthcheck.test
+            *Healthcheck.Interval=healthcheck.interval *Healthcheck.Timeout=healthcheck.timeout
+            *Healthcheck.Retries=healthcheck.retries *Healthcheck.StartPeriod=healthcheck.start_period
+            *Healthcheck.StartInterval=healthcheck.start_interval TaskTemplate.LogDriver.Name=logging.driver
+            TaskTemplate.LogDriver.Options=logging.options Mode.Replicated.Replicas=deploy.replicas
+            Mode.ReplicatedJob.TotalCompletions=deploy.replicas EndpointSpec.Mode=deploy.endpoint_mode
+            TaskTemplate.Placement.Constraints=deploy.placement.constraints
+            TaskTemplate.Placement.MaxReplicas=deploy.placement.max_replicas_per_node
+            TaskTemplate.Resources.Limits.NanoCPUs=deploy.resources.limits.cpus
+            TaskTemplate.Resources.Limits.MemoryBytes=deploy.resources.limits.memory
+            TaskTemplate.Resources.Limits.Pids=deploy.resources.limits.pids
+            TaskTemplate.Resources.Reservations.NanoCPUs=deploy.resources.reservations.cpus
+            TaskTemplate.Resources.Reservations.MemoryBytes=deploy.resources.reservations.memory
+            TaskTemplate.Resources.MemorySwappiness=mem_swappiness
+            TaskTemplate.RestartPolicy.Condition=deploy.restart_policy.condition
+            TaskTemplate.RestartPolicy.Delay=deploy.restart_policy.delay
+            TaskTemplate.RestartPolicy.MaxAttempts=deploy.restart_policy.max_attempts
+            TaskTemplate.RestartPolicy.Window=deploy.restart_policy.window""";
+
+    private static final String UPDATE_KEYS = "Parallelism=parallelism Delay=delay FailureAction=failure_action"
+            + " Monitor=monitor MaxFailureRatio=max_failure_ratio Order=order";
+
+    private final JsonObject root = JsonObject.empty();
+    private final RunningStack stack;
+    private final Map<String, JsonObject> networks;
+    private final boolean hasDigests;
+    private final DefinitionsWriter definitions;
+
+    private ProjectWriter(RunningStack stack, Map<String, JsonObject> networks, boolean hasDigests) {
+        this.stack = stack;
+        this.networks = networks;
+        this.hasDigests = hasDigests;
+        this.definitions = new DefinitionsWriter(stack.name(), root);
+    }
+
+    /// @param networks the swarm's networks, by id and by name
+    static JsonObject of(RunningStack stack, Map<String, JsonObject> networks, boolean hasDigests) {
+        var project = new ProjectWriter(stack, networks, hasDigests);
+        stack.services().forEach(service -> project.add(ChosenPorts.fixedIn(service)));
+        return project.root;
+    }
+
+    private void add(JsonObject given) {
+        JsonObject spec = CanonicalSpec.of(given, RunningStack.names(networks));
+        String name = definitions.shortName(spec.text("Name"));
+        JsonObject service = JsonObject.empty();
+        root.make("services").put(name, service);
+        addImage(spec, given.strings("Labels").getOrDefault(StackPlan.IMAGE_LABEL, ""), service);
+        each(spec.trees("EndpointSpec.Ports"), service, "ports", ProjectWriter::port);
+        List<JsonObject> mounts = spec.trees(CONTAINER + "Mounts");
+        each(mounts.stream().filter(mount -> !mount.has(TMPFS_OPTIONS)).toList(), service, "volumes", this::mount);
+        each(
+                mounts.stream().filter(mount -> mount.has(TMPFS_OPTIONS)).toList(),
+                service,
+                "tmpfs",
+                ProjectWriter::tmpfs);
+        for (JsonObject secret : stack.secrets()) {
+            if (LabelledSecrets.names(spec).contains(secret.text("Spec.Name"))) {
+                var _ = definitions.external("secrets", secret.text("Spec.Name"));
+            }
+        }
+        for (ObjectKind kind : ObjectKind.FILES) {
+            each(spec.trees(CONTAINER + kind.references()), service, kind.word() + "s", file -> file(kind, file));
+        }
+        attach(spec, name, service);
+        put(service, "labels", definitions.withoutStack(spec.strings(CONTAINER + "Labels")));
+        addContainer(spec.tree("TaskTemplate.ContainerSpec"), service);
+        copy(spec, service, KEYS.replace("*", CONTAINER));
+        addDeploy(spec, service);
+    }
+
+    private void addImage(JsonObject spec, String typed, JsonObject service) {
+        String image = spec.text(CONTAINER + "Image");
+        if (!hasDigests) {
+            // `service update --image` leaves the label as it was.
+            boolean isTyped = List.of(image, ImageNames.withoutDigest(image)).contains(CanonicalSpec.image(typed));
+            service.put("image", isTyped ? typed : ImageNames.withoutDigest(image));
+            return;
+        }
+        service.put("image", image);
+        // Several platforms come from the registry, and a deployment asks it again.
+        List<JsonObject> platforms = spec.trees("TaskTemplate.Placement.Platforms");
+        if (platforms.size() == 1 && platforms.getFirst().has("Architecture")) {
+            JsonObject platform = platforms.getFirst();
+            service.put(StackPlan.PLATFORM_KEY, platform.text("OS") + "/" + platform.text("Architecture"));
+        }
+    }
+
+    private static void addContainer(JsonObject container, JsonObject service) {
+        each(container.texts("Hosts"), service, "extra_hosts", host -> host.replaceFirst("^(\\S+) (\\S+)", "$2=$1"));
+        for (JsonObject limit : container.trees("Ulimits")) {
+            put(service, "ulimits." + limit.text("Name") + ".soft", limit.number("Soft"));
+            put(service, "ulimits." + limit.text("Name") + ".hard", limit.number("Hard"));
+        }
+        put(service, "security_opt", words(container.tree("Privileges"), """
+                NoNewPrivileges=true=no-new-privileges:true Seccomp.Mode=unconfined=seccomp=unconfined
+                AppArmor.Mode=disabled=apparmor=unconfined AppArmor.Mode=default=apparmor=docker-default
+                SELinuxContext.Disable=true=label=disable"""));
+    }
+
+    private void addDeploy(JsonObject spec, JsonObject service) {
+        Map.of("Global", "global", "GlobalJob", "global-job", "ReplicatedJob", "replicated-job")
+                .forEach((member, mode) -> put(service, "deploy.mode", spec.has("Mode." + member) ? mode : null));
+        Map<String, String> labels = definitions.withoutStack(spec.strings("Labels"));
+        DependsOnWriter.of(labels, stack).ifPresent(dependencies -> {
+            service.put("depends_on", dependencies);
+            labels.remove(Label.DEPENDS_ON.key());
+        });
+        put(service, "deploy.labels", labels);
+        copy(spec.tree("UpdateConfig"), service, UPDATE_KEYS.replace("=", "=deploy.update_config."));
+        copy(spec.tree("RollbackConfig"), service, UPDATE_KEYS.replace("=", "=deploy.rollback_config."));
+        each(
+                spec.trees("TaskTemplate.Placement.Preferences"),
+                service,
+                "deploy.placement.preferences",
+                preference -> Map.of("spread", preference.text("Spread.SpreadDescriptor")));
+        JsonObject resources = spec.tree("TaskTemplate.Resources");
+        each(
+                resources.trees("Reservations.GenericResources"),
+                service,
+                "deploy.resources.reservations.generic_resources",
+                resource -> Map.of(
+                        "discrete_resource_spec",
+                        ComposeKeyWriter.of(resource.tree("DiscreteResourceSpec"), "Kind=kind Value=value")
+                                .map()));
+        if (resources.at("SwapBytes") instanceof Long swap) {
+            service.put("memswap_limit", swap < 0 ? swap : swap + resources.number("Limits.MemoryBytes"));
+        }
+    }
+
+    private static Object port(JsonObject port) {
+        if (port.map().keySet().stream().allMatch(List.of("PublishedPort", "TargetPort", "Protocol")::contains)) {
+            return (port.has("PublishedPort") ? port.number("PublishedPort") + ":" : "")
+                    + port.number("TargetPort")
+                    + (port.has("Protocol") ? "/" + port.text("Protocol") : "");
+        }
+        JsonObject written =
+                ComposeKeyWriter.of(port, "TargetPort=target PublishedPort=published Protocol=protocol PublishMode=mode");
+        String name = port.text("Name");
+        int at = name.lastIndexOf('@');
+        put(written, "name", at < 0 ? name : name.substring(0, at));
+        put(written, "host_ip", at < 0 ? null : name.substring(at + 1));
+        return written.map();
+    }
+
+    private Object mount(JsonObject mount) {
+        JsonObject written = ComposeKeyWriter.of(mount, """
+                Type=type Source=source Target=target ReadOnly=read_only BindOptions.Propagation=bind.propagation
+                BindOptions.CreateMountpoint=bind.create_host_path VolumeOptions.NoCopy=volume.nocopy
+                VolumeOptions.Subpath=volume.subpath TmpfsOptions.SizeBytes=tmpfs.size TmpfsOptions.Mode=tmpfs.mode""");
+        words(mount.tree("BindOptions"), """
+                NonRecursive=true=disabled ReadOnlyNonRecursive=true=writable ReadOnlyForceRecursive=true=readonly""").forEach(word -> put(written, "bind.recursive", word));
+        Map<String, String> labels = new TreeMap<>(mount.strings(VOLUME_LABELS));
+        if (mount.text("Type").equals("volume") && mount.has("Source")) {
+            Map<String, String> common = commonLabels(mount);
+            if (definitions.isOfStack(common) || mount.has("VolumeOptions.DriverConfig")) {
+                written.put("source", definitions.volume(mount, common));
+                labels.keySet().removeAll(common.keySet());
+            } else {
+                written.put("source", definitions.external("volumes", mount.text("Source")));
+            }
+        }
+        put(written, "volume.labels", labels);
+        return written.map();
+    }
+
+    /// The labels that all mounts of the same volume have.
+    private Map<String, String> commonLabels(JsonObject mount) {
+        Map<String, String> common = new TreeMap<>(mount.strings(VOLUME_LABELS));
+        for (JsonObject service : stack.services()) {
+            for (JsonObject other : service.trees("Spec." + CONTAINER + "Mounts")) {
+                if (other.text("Source").equals(mount.text("Source"))) {
+                    common.entrySet().retainAll(other.strings(VOLUME_LABELS).entrySet());
+                }
+            }
+        }
+        return common;
+    }
+
+    /// Only the key `tmpfs` takes options such as `exec`.
+    private static Object tmpfs(JsonObject mount) {
+        List<String> options = new ArrayList<>(words(mount, "ReadOnly=true=ro"));
+        if (mount.at("TmpfsOptions.SizeBytes") instanceof Long size) {
+            options.add("size=" + size);
+        }
+        if (mount.at("TmpfsOptions.Mode") instanceof Long mode) {
+            options.add("mode=" + Long.toOctalString(mode));
+        }
+        for (Object pair : Differences.elements(mount.at(TMPFS_OPTIONS))) {
+            options.add(Differences.elements(pair).stream().map(String::valueOf).collect(Collectors.joining("=")));
+        }
+        return mount.text("Target") + ":" + String.join(",", options);
+    }
+
+    private Object file(ObjectKind kind, JsonObject reference) {
+        JsonObject written = JsonObject.empty()
+                .put("source", definitions.external(kind.word() + "s", reference.text(kind.nameMember())));
+        put(written, "target", reference.at("File.Name"));
+        put(written, "uid", reference.text("File.UID").equals("0") ? null : reference.at("File.UID"));
+        put(written, "gid", reference.text("File.GID").equals("0") ? null : reference.at("File.GID"));
+        long mode = reference.number("File.Mode");
+        // The docker client takes only a number here, which a leading zero makes octal.
+        put(written, "mode", mode == 0444 ? null : Scalar.plain(new Place("", 1, 1), "0" + Long.toOctalString(mode)));
+        return written.map();
+    }
+
+    private void attach(JsonObject spec, String name, JsonObject service) {
+        JsonObject attached = JsonObject.empty();
+        for (JsonObject attachment : spec.trees("TaskTemplate.Networks")) {
+            String target = attachment.text("Target");
+            JsonObject written = ComposeKeyWriter.of(attachment, "DriverOpts=driver_opts");
+            List<String> aliases = new ArrayList<>(attachment.texts("Aliases"));
+            if (!NetworkSpec.OF_NODE.contains(target) && !aliases.remove(name)) {
+                written.put("use_service_name_alias", false);
+            }
+            put(written, "aliases", aliases);
+            JsonObject network = networks.get(target);
+            if (network != null) {
+                attached.put(definitions.network(network), written);
+            } else if (!target.equals(stack.defaultNetwork())) {
+                attached.put(definitions.external("networks", target), written);
+            }
+        }
+        if (!attached.map().equals(Map.of("default", Map.of()))) {
+            put(service, "networks", attached.map());
+        }
+    }
+
+    /// The words of the members that have a certain value.
+    ///
+    /// @param table triples such as `ReadOnly=true=ro`
+    private static List<String> words(JsonObject from, String table) {
+        return Stream.of(table.split("\\s+"))
+                .map(row -> row.split("=", 3))
+                .filter(row -> String.valueOf(from.at(row[0])).equals(row[1]))
+                .map(row -> row[2])
+                .toList();
+    }
+
+    private static <T> void each(List<T> given, JsonObject to, String key, Function<T, Object> form) {
+        put(to, key, given.stream().map(form).toList());
+    }
+}

@@ -1,0 +1,64 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
+import io.panal.core.text.ImageNames;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// An image's current digest and platforms in its registry; a service is pinned to them.
+///
+/// @param digest empty when the registry names none
+public record RegistryImage(String digest, List<JsonObject> platforms) {
+    /// Asks the daemon, which asks the image's registry.
+    ///
+    /// @param headers credentials of the registry, or empty
+    /// @return empty when it cannot be found there
+    public static Optional<RegistryImage> ask(EngineClient engine, String image, String headers) throws IOException {
+        try {
+            JsonObject found = engine.get(RequestPath.of(Operation.REGISTRY_INSPECT, image), headers);
+            return Optional.of(new RegistryImage(found.text("Descriptor.digest"), found.trees("Platforms")));
+        } catch (RefusedException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Puts both into a task's specification.
+    public void pin(JsonObject task, String image) {
+        String pinned = digest.isEmpty() || ImageNames.hasDigest(image) ? image : image + "@" + digest;
+        task.make("ContainerSpec").put("Image", pinned);
+        List<Object> desired = new ArrayList<>();
+        for (JsonObject platform : platforms) {
+            // An image for "arm" does not say which of its versions it needs.
+            String architecture = platform.text("architecture");
+            JsonObject one = JsonObject.empty();
+            if (!architecture.isEmpty() && !architecture.equalsIgnoreCase("arm")) {
+                one.put("Architecture", architecture);
+            }
+            if (!platform.text("os").isEmpty()) {
+                one.put("OS", platform.text("os"));
+            }
+            desired.add(one.map());
+        }
+        if (!desired.isEmpty()) {
+            task.make("Placement").put("Platforms", desired);
+        }
+    }
+
+    /// The reference with a tag or digest, as the registry is asked for it.
+    public static String asked(String image) {
+        return ImageNames.hasDigest(image) ? image : ImageNames.tagged(ImageNames.inTables(image));
+    }
+
+    /// What a user should know of an image that cannot be found.
+    public static String unknown(String image) {
+        return "image " + image + " could not be accessed on a registry to record\nits digest. Each node will access "
+                + image + " independently,\npossibly leading to different nodes running different\n"
+                + "versions of the image.\n";
+    }
+}

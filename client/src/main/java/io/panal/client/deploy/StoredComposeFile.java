@@ -1,0 +1,81 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.core.Hashes;
+import io.panal.core.access.Operation;
+import io.panal.core.model.Label;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The compose file that the dashboard deployed last. It is a config of the stack, so `stack rm` removes it.
+///
+/// @param number counts the stack's files; the swarm refuses a second config of a name, so only one client gets each
+/// @param variables the variables in the format of `.env`
+public record StoredComposeFile(long number, String text, String variables, String createdAt) {
+
+    private static final int LONGEST_STACK = 40;
+
+    public static Optional<StoredComposeFile> read(EngineClient engine, String stack) throws IOException {
+        Optional<JsonObject> newest = all(engine, stack).stream().max(Comparator.comparingLong(StoredComposeFile::numberOf));
+        if (newest.isEmpty()) {
+            return Optional.empty();
+        }
+        JsonObject config = newest.get();
+        JsonObject content = JsonObject.of(Json.read(Base64.getDecoder().decode(config.text("Spec.Data"))));
+        return Optional.of(new StoredComposeFile(
+                numberOf(config), content.text("File"), content.text("Variables"), config.text("CreatedAt")));
+    }
+
+    /// Takes the place of the stack's former files.
+    ///
+    /// @return false if another client has stored this number
+    public boolean store(EngineClient engine, String stack) throws IOException {
+        String start = stack.length() <= LONGEST_STACK ? stack : "%.31s-%.8s".formatted(stack, Hashes.hex(stack));
+        byte[] content =
+                Json.plain(Map.of("File", text, "Variables", variables)).getBytes(StandardCharsets.UTF_8);
+        List<JsonObject> previous = all(engine, stack);
+        if (previous.stream().anyMatch(config -> numberOf(config) >= number)) {
+            return false;
+        }
+        try {
+            engine.post(
+                    Operation.CONFIG_CREATE,
+                    Map.of(
+                            "Name", start + "_compose-file_" + number,
+                            "Labels", Map.of(CurrentStack.LABEL, stack, Label.STACK_FILE.key(), Long.toString(number)),
+                            "Data", Base64.getEncoder().encodeToString(content)));
+        } catch (RefusedException refused) {
+            if (FailureKind.of(refused) == FailureKind.OVERTAKEN) {
+                return false;
+            }
+            throw refused;
+        }
+        for (JsonObject config : previous) {
+            engine.delete(Operation.CONFIG_REMOVE, config.text("ID"));
+        }
+        return true;
+    }
+
+    static boolean is(JsonObject config) {
+        return numberOf(config) > 0;
+    }
+
+    private static List<JsonObject> all(EngineClient engine, String stack) throws IOException {
+        return engine.list(CurrentStack.labelled(Operation.CONFIG_LIST, stack)).stream()
+                .filter(StoredComposeFile::is)
+                .toList();
+    }
+
+    private static long numberOf(JsonObject config) {
+        String number = config.strings("Spec.Labels").getOrDefault(Label.STACK_FILE.key(), "");
+        return number.matches("[0-9]{1,9}") ? Long.parseLong(number) : 0;
+    }
+}

@@ -1,0 +1,96 @@
+package io.panal.client.engine;
+
+import io.panal.kernel.crypto.ColdStartHandshake;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.PKIXReason;
+import java.time.Duration;
+import javax.net.ssl.SSLException;
+
+/// An open connection as two streams.
+///
+/// @param closing closes the connection
+record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    static EngineStreams open(DaemonAddress endpoint) throws IOException {
+        try {
+            if (endpoint.place() instanceof DaemonAddress.Transport.Program program) {
+                Process ssh = new ProcessBuilder(program.command())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+                return new EngineStreams(ssh.getInputStream(), ssh.getOutputStream(), ssh::destroyForcibly);
+            }
+            if (endpoint.place() instanceof DaemonAddress.Transport.Indirect indirect) {
+                return over(indirect.connect());
+            }
+            return endpoint.place() instanceof DaemonAddress.Transport.Unix unix
+                    ? unix(unix)
+                    : tcp((DaemonAddress.Transport.Tcp) endpoint.place(), endpoint);
+        } catch (AccessDeniedException _) {
+            throw new UnreachableException("permission denied while trying to connect to the Docker daemon socket at "
+                    + endpoint.name() + ": run as root or as a member of the socket's group");
+        } catch (SSLException insecure) {
+            throw new UnreachableException("error during connect: " + endpoint.name() + ": " + reason(insecure));
+        } catch (SocketException | UnknownHostException | SocketTimeoutException _) {
+            throw new UnreachableException(
+                    "Cannot connect to the Docker daemon at " + endpoint.name() + ". Is the docker daemon running?");
+        }
+    }
+
+    private static String reason(SSLException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertPathBuilderException
+                    || (cause instanceof CertPathValidatorException invalid
+                            && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR)) {
+                return "the server's certificate is signed by an unknown authority."
+                        + " If an administrator has replaced the CA, ask for the new ca.pem";
+            }
+        }
+        return String.valueOf(failure.getMessage());
+    }
+
+    private static EngineStreams unix(DaemonAddress.Transport.Unix unix) throws IOException {
+        if (Files.exists(unix.path()) && !Files.isWritable(unix.path())) {
+            throw new AccessDeniedException(unix.path().toString());
+        }
+        return over(SocketChannel.open(UnixDomainSocketAddress.of(unix.path())));
+    }
+
+    private static EngineStreams over(SocketChannel channel) {
+        InputStream in = new BufferedInputStream(Channels.newInputStream(channel), 16_384);
+        return new EngineStreams(in, Channels.newOutputStream(channel), channel);
+    }
+
+    private static EngineStreams tcp(DaemonAddress.Transport.Tcp tcp, DaemonAddress endpoint) throws IOException {
+        Socket socket = new Socket();
+        try {
+            if (endpoint.tls().isPresent()) {
+                ColdStartHandshake.prepare();
+            }
+            socket.setTcpNoDelay(true);
+            socket.connect(new InetSocketAddress(tcp.host(), tcp.port()), (int) TIMEOUT.toMillis());
+            if (endpoint.tls().isPresent()) {
+                socket = TlsSockets.over(socket, tcp, endpoint.tls().get());
+            }
+        } catch (IOException unreachable) {
+            socket.close();
+            throw unreachable;
+        }
+        return new EngineStreams(new BufferedInputStream(socket.getInputStream(), 16_384), socket.getOutputStream(), socket);
+    }
+}

@@ -1,0 +1,113 @@
+package io.panal.client.migration;
+
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.RegistryLogin;
+import io.panal.client.session.ClientSession;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.volume.DockerVolumes;
+import io.panal.client.volume.DockerVolumes.Carry;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Docker's swarm and Panal's, seen from a server that is a manager in both. Compose projects need no swarm.
+///
+/// @param session the session with Panal
+/// @param configuration the directory with the docker client's logins
+public record MigrationSwarms(
+        ClientSession session, EngineClient panal, EngineClient docker, DaemonAddress dockerAddress, Path configuration)
+        implements AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /// Connects to both daemons.
+    ///
+    /// @throws CommandFailure unless one daemon is Docker's, and the other is Panal's
+    public static MigrationSwarms open(ClientSession session, DaemonAddress address, Path configuration)
+            throws CommandFailure, IOException {
+        var docker = new EngineClient(() -> new HttpConnection(address), "");
+        docker.get(Operation.SYSTEM_INFO);
+        if (docker.isPanal()) {
+            docker.close();
+            throw CommandFailure.because(
+                    "%s is Panal, not Docker: name Docker's socket with --from".formatted(address.name()));
+        }
+        EngineClient panal = session.engine();
+        panal.get(Operation.SYSTEM_INFO);
+        if (!panal.isPanal()) {
+            docker.close();
+            throw CommandFailure.because(
+                    "this client talks to Docker instead of Panal: start Panal, and unset DOCKER_HOST");
+        }
+        return new MigrationSwarms(session, panal, docker, address, configuration);
+    }
+
+    /// Returns whether this server is a manager of Docker's swarm.
+    public boolean hasDockerSwarm() throws IOException {
+        return isManager(docker);
+    }
+
+    /// Fails unless this server is a manager of Panal's swarm, which stacks need and compose projects do not.
+    public void requirePanalSwarm() throws CommandFailure, IOException {
+        if (!isManager(panal)) {
+            throw CommandFailure.because("this server is no manager of a Panal swarm: create one beside Docker's with\n"
+                    + "panal swarm init --advertise-addr ADDRESS --listen-addr 0.0.0.0:2387 --data-path-port 4889");
+        }
+    }
+
+    static boolean isManager(EngineClient engine) throws IOException {
+        return engine.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable");
+    }
+
+    void say(String line) {
+        session.out().println(line);
+        session.out().flush();
+    }
+
+    /// Waits before the next look.
+    void pause() throws CommandFailure {
+        try {
+            session.pause(POLL_INTERVAL);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw CommandFailure.because("interrupted");
+        }
+    }
+
+    boolean hasPassed(Duration since, Duration period) {
+        return session.elapsed().minus(since).compareTo(period) >= 0;
+    }
+
+    /// The header with the login for an image's registry.
+    String login(String image) throws IOException {
+        return RegistryLogin.header(configuration, image);
+    }
+
+    /// @return the failures
+    List<String> carry(List<Carry> carries) throws IOException {
+        List<String> failures = new ArrayList<>();
+        for (DockerVolumes.Outcome outcome :
+                DockerVolumes.carry(panal, carries.stream().distinct().toList())) {
+            Carry carry = outcome.carry();
+            String volume = "volume %s on %s"
+                    .formatted(
+                            carry.newName().isEmpty() ? carry.name() : carry.newName(),
+                            carry.node().isEmpty() ? "this server" : carry.node());
+            if (!outcome.error().isEmpty()) {
+                failures.add(volume + ": " + outcome.error());
+            } else if (outcome.isChanged()) {
+                say("Carried %s to %s".formatted(volume, carry.isBack() ? "Docker" : "Panal"));
+            }
+        }
+        return failures;
+    }
+
+    @Override
+    public void close() throws IOException {
+        docker.close();
+    }
+}

@@ -1,0 +1,249 @@
+package io.panal.client.migration;
+
+import io.panal.client.deploy.SecretContents;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
+import io.panal.core.manager.allocator.Subnet;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Plans and makes the copies of what services refer to. It never overwrites anything in Panal.
+final class ObjectCopier {
+    private static final String VXLAN = "com.docker.network.driver.overlay.vxlanid_list";
+    private static final String DIFFERS = "Panal has one of this name that differs in its %s: remove that one";
+
+    private final MigrationSwarms swarms;
+    private final Inventory panal;
+    private final Findings findings;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<JsonObject> readable = new ArrayList<>();
+    private final Map<String, String> contents = new TreeMap<>();
+
+    /// @param subject such as `network proxy`
+    record Step(String subject, String detail, Action action) {}
+
+    interface Action {
+        void run() throws IOException;
+    }
+
+    private ObjectCopier(MigrationSwarms swarms, MigrationSnapshot survey, Findings findings) {
+        this.swarms = swarms;
+        this.panal = survey.panal();
+        this.findings = findings;
+    }
+
+    /// Only reads.
+    ///
+    /// @param isNeeded chooses networks, configs and secrets by their subjects
+    static ObjectCopier plan(MigrationSwarms swarms, MigrationSnapshot survey, Predicate<String> isNeeded, Findings findings) throws IOException {
+        var copies = new ObjectCopier(swarms, survey, findings);
+        Inventory docker = survey.docker();
+        docker.nodes().stream()
+                .filter(Inventory::isReady)
+                .sorted(Comparator.comparing(Inventory::hostnameOf))
+                .forEach(node -> survey.panal()
+                        .readyNode(Inventory.hostnameOf(node))
+                        .ifPresent(twin -> copies.node(node.tree("Spec"), twin)));
+        needed("network ", docker.networks(), isNeeded).forEach(copies::network);
+        needed("config ", docker.configs(), isNeeded).forEach(copies::config);
+        boolean canRead = SecretReader.canRun(swarms.docker());
+        needed("secret ", docker.secrets(), isNeeded)
+                .forEach((subject, secret) -> copies.secret(subject, secret, canRead));
+        return copies;
+    }
+
+    private static Map<String, JsonObject> needed(
+            String kind, Map<String, JsonObject> all, Predicate<String> isNeeded) {
+        Map<String, JsonObject> needed = new TreeMap<>();
+        all.forEach((name, object) -> needed.put(kind + name, object));
+        needed.keySet().removeIf(isNeeded.negate());
+        return needed;
+    }
+
+    List<Step> steps() {
+        return List.copyOf(steps);
+    }
+
+    private void node(JsonObject desired, JsonObject twin) {
+        String subject = "node " + Inventory.hostnameOf(twin);
+        JsonObject spec = twin.tree("Spec").copy();
+        List<String> changes = new ArrayList<>();
+        desired.strings("Labels").forEach((key, text) -> {
+            Object present = spec.make("Labels").map().putIfAbsent(key, text);
+            if (present == null) {
+                changes.add(key + "=" + text);
+            } else if (!present.equals(text)) {
+                findings.note(
+                        subject, "its label %s is %s in Docker, and stays %s in Panal".formatted(key, text, present));
+            }
+        });
+        // A drain would stop what runs in Panal already.
+        if (panal.services().isEmpty()
+                && spec.text("Availability").equals("active")
+                && !desired.text("Availability").equals("active")) {
+            spec.put("Availability", desired.text("Availability"));
+            changes.add(desired.text("Availability"));
+        }
+        for (String member : List.of("Availability", "Role")) {
+            if (!spec.text(member).equals(desired.text(member))) {
+                findings.note(
+                        subject,
+                        "its %1$s is %2$s in Docker, and %3$s in Panal: `panal node update --%1$s` changes it"
+                                .formatted(member.toLowerCase(Locale.ROOT), desired.text(member), spec.text(member)));
+            }
+        }
+        if (!changes.isEmpty()) {
+            RequestPath path = RequestPath.of(Operation.NODE_UPDATE, twin.text("ID"))
+                    .with("version", twin.number("Version.Index"));
+            steps.add(new Step(
+                    subject, String.join(", ", changes), () -> swarms.panal().post(path, spec.map())));
+        }
+    }
+
+    private void network(String subject, JsonObject network) {
+        JsonObject twin = panal.networks().get(network.text("Name"));
+        if (network.isTrue("Ingress")) {
+            if (!traits(network).strings("Options").isEmpty()) {
+                findings.note(subject, "Panal keeps its own ingress network, without this one's options");
+            }
+        } else if (twin != null) {
+            compare(subject, network, twin);
+        } else if (!network.text("Driver").equals("overlay")) {
+            findings.refuse(subject, "only overlays are copied: create a network of this name in Panal");
+        } else {
+            create(subject, network);
+        }
+    }
+
+    private void compare(String subject, JsonObject network, JsonObject twin) {
+        JsonObject desired = traits(network);
+        desired.map().entrySet().removeAll(traits(twin).map().entrySet());
+        if (!desired.map().isEmpty() && network.text("Driver").equals("overlay")) {
+            findings.refuse(
+                    subject, DIFFERS.formatted(String.join(", ", desired.map().keySet())));
+        } else if (!subnets(twin).containsAll(subnets(network))) {
+            findings.note(subject, "it has %s in Docker, and %s in Panal".formatted(subnets(network), subnets(twin)));
+        }
+    }
+
+    private void create(String subject, JsonObject network) {
+        for (JsonObject other : panal.networks().values()) {
+            if (subnets(other).stream()
+                    .anyMatch(taken -> subnets(network).stream().anyMatch(taken::overlaps))) {
+                findings.refuse(
+                        subject,
+                        "its subnet overlaps that of Panal's network %s: remove that one, or create this one in Panal with another subnet"
+                                .formatted(other.text("Name")));
+                return;
+            }
+        }
+        JsonObject body = traits(network);
+        List.of("Name", "Labels", "IPAM").forEach(member -> body.put(member, network.at(member)));
+        String detail = subnets(network).stream().map(Subnet::toString).collect(Collectors.joining(", "));
+        steps.add(new Step(subject, detail, () -> swarms.panal().post(Operation.NETWORK_CREATE, body.map())));
+    }
+
+    /// What two networks must have in common. Each swarm numbers its tunnels itself.
+    private static JsonObject traits(JsonObject network) {
+        Map<String, String> options = network.strings("Options");
+        options.remove(VXLAN);
+        JsonObject traits =
+                JsonObject.empty().put("Driver", network.text("Driver")).put("Options", options);
+        List.of("Internal", "Attachable", "EnableIPv6").forEach(member -> traits.put(member, network.isTrue(member)));
+        return traits;
+    }
+
+    static List<Subnet> subnets(JsonObject network) {
+        return network.trees("IPAM.Config").stream()
+                .flatMap(range -> Subnet.parse(range.text("Subnet")).stream())
+                .toList();
+    }
+
+    private void config(String subject, JsonObject config) {
+        JsonObject twin = panal.configs().get(config.text("Spec.Name"));
+        if (twin == null) {
+            steps.add(new Step(subject, "", () -> swarms.panal().post(Operation.CONFIG_CREATE, config.at("Spec"))));
+        } else if (Stream.of("Spec.Data", "Spec.Templating.Name")
+                .anyMatch(path -> !twin.text(path).equals(config.text(path)))) {
+            findings.refuse(subject, DIFFERS.formatted("content"));
+        }
+    }
+
+    private void secret(String subject, JsonObject secret, boolean canRead) {
+        String name = secret.text("Spec.Name");
+        boolean isThere = panal.secrets().containsKey(name);
+        Optional<String> obstacle = obstacleToReading(secret, canRead);
+        if (obstacle.isEmpty()) {
+            readable.add(secret);
+        } else if (isThere) {
+            findings.note(subject, "Panal's is taken as it is, because Docker's cannot be read");
+        } else {
+            findings.refuse(subject, obstacle.get());
+        }
+        if (obstacle.isEmpty() && !isThere) {
+            steps.add(new Step(subject, "", () -> {
+                JsonObject body = secret.tree("Spec").copy().put("Data", contents.get(name));
+                swarms.panal().post(Operation.SECRET_CREATE, body.map());
+            }));
+        }
+    }
+
+    private static Optional<String> obstacleToReading(JsonObject secret, boolean canRead) {
+        String name = secret.text("Spec.Name");
+        if (!secret.text("Spec.Templating.Name").isEmpty()) {
+            return Optional.of(
+                    "Docker does not give its template: run `panal secret create --template-driver golang %s FILE`"
+                            .formatted(name));
+        }
+        if (!secret.text("Spec.Driver.Name").isEmpty()) {
+            return Optional.of("a plugin has its content: run `panal secret create %s FILE`".formatted(name));
+        }
+        return canRead
+                ? Optional.empty()
+                : Optional.of(
+                        "only a task on this manager can read it: run `docker node update --availability active` for this node until it is copied");
+    }
+
+    void planImages(List<DockerService> services) throws IOException {
+        var images = new ImageCopies(swarms);
+        for (String image :
+                services.stream().map(DockerService::image).distinct().toList()) {
+            String subject = ImageCopies.subject(image);
+            switch (images.source(image, findings)) {
+                case REGISTRY -> steps.add(new Step(subject, "from its registry", () -> images.pull(image)));
+                case DOCKER -> steps.add(new Step(subject, "from Docker", () -> images.copy(image)));
+                case PANAL, NONE -> {}
+            }
+        }
+    }
+
+    /// Also compares the secrets that both swarms have. A failure becomes an obstacle, and the other steps go on.
+    void run() throws CommandFailure, IOException {
+        contents.putAll(SecretReader.read(swarms, readable));
+        for (Map.Entry<String, String> content : contents.entrySet()) {
+            JsonObject twin = panal.secrets().get(content.getKey());
+            if (twin != null && !SecretContents.isEqual(swarms.panal(), twin, content.getValue())) {
+                findings.refuse("secret " + content.getKey(), DIFFERS.formatted("content"));
+            }
+        }
+        for (Step step : steps) {
+            swarms.say("Copying " + step.subject());
+            try {
+                step.action().run();
+            } catch (IOException failed) {
+                findings.refuse(step.subject(), "could not copy it: " + failed.getMessage());
+            }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.panal.client.migration;
+
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.volume.DockerVolumes;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Moves compose projects back: stops them in Panal, carries their volumes, and starts Docker's containers again.
+public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
+    /// Goes back from a complete or an interrupted move, unless something would be lost.
+    public void run() throws CommandFailure, IOException {
+        ProjectSurvey survey = ProjectSurvey.read(swarms);
+        Set<String> projects = selectMoved(survey);
+        var findings = new Findings();
+        for (PlainContainer container : survey.containersInPanal(request.stacks())) {
+            if (container.isRunning() && !projects.contains(container.project())) {
+                findings.refuse(
+                        container.subject(),
+                        "Docker has no record of its move: stop it in Panal, run `panal volume carry --back` for its volumes, and then `docker compose up -d`");
+            }
+        }
+        survey.requireNoService(swarms.panal(), projects, findings);
+        checkVolumes(survey, projects, findings);
+        findings.addLosses(findLosses(survey, projects), request.isForced());
+        findings.requireNoObstacle();
+        if (projects.isEmpty()) {
+            new WritableLayers(swarms).removeStaging(request.stacks());
+            swarms.say("In Docker already: %s.".formatted(request.names()));
+            return;
+        }
+        findings.notes().forEach(note -> swarms.say("Note: " + note));
+        undo();
+    }
+
+    private Set<String> selectMoved(ProjectSurvey survey) {
+        return request.stacks().stream().filter(survey.docker()::hasLeft).collect(Collectors.toSet());
+    }
+
+    private static void checkVolumes(ProjectSurvey survey, Set<String> projects, Findings findings) {
+        Set<String> volumes = survey.docker().volumes(projects);
+        for (PlainContainer container : survey.panal()) {
+            if (container.isRunning() && !projects.contains(container.project())) {
+                container.volumes().stream()
+                        .filter(volumes::contains)
+                        .forEach(volume -> findings.refuse(
+                                "volume " + volume, container.subject() + " uses it too: stop that first"));
+            }
+        }
+        survey.localVolumes(projects)
+                .filter(volume -> volume.state() == DockerVolumes.State.FILLED
+                        && !volume.obstacle().isEmpty())
+                .forEach(volume -> findings.refuse("volume " + volume.name(), volume.obstacle()));
+    }
+
+    private Findings findLosses(ProjectSurvey survey, Set<String> projects) throws IOException {
+        Findings losses = survey.findLosses(swarms.panal(), projects);
+        Set<String> volumes = survey.docker().volumes(projects);
+        survey.docker()
+                .findRemoved(projects)
+                .forEach(name -> losses.refuse(
+                        "container " + name,
+                        "Docker no longer has it, so only the volumes can go back: stay in Panal"));
+        for (PlainContainer container : survey.containersInPanal(projects)) {
+            if (container.label(ContainerPlan.ORIGIN_LABEL).isEmpty()) {
+                losses.refuse(
+                        container.subject(),
+                        "it has changed in Panal, and Docker would run the previous version on the newer files: stay in Panal");
+            }
+            container.volumes().stream()
+                    .filter(volume -> !volumes.contains(volume))
+                    .forEach(volume -> losses.note(
+                            "volume " + volume, "it is new, and stays in Panal: see `panal volume carry --back`"));
+            List<String> files =
+                    WritableLayers.readChanges(swarms.panal(), container).lasting();
+            if (!files.isEmpty()) {
+                losses.note(
+                        container.subject(),
+                        "it stays in Panal, stopped, because its files outside volumes do not go back: "
+                                + WritableLayers.summarize(files));
+            }
+        }
+        return losses;
+    }
+
+    /// Goes back without asking what has changed in Panal.
+    void undo() throws CommandFailure, IOException {
+        ProjectSurvey survey = ProjectSurvey.read(swarms);
+        Set<String> projects = selectMoved(survey);
+        List<String> removed = survey.docker().findRemoved(projects);
+        String advice = "The way back is not complete: run `panal stack move --back %s`.".formatted(request.names());
+        try (var _ = new InterruptHook(() -> swarms.say(advice))) {
+            new ProjectContainerRunner(swarms, swarms.panal(), request.timeout()).stop(survey.containersInPanal(projects));
+            survey.carryVolumes(swarms, projects, true);
+            List<PlainContainer> originals = survey.docker().originals(projects);
+            var runs = new ProjectContainerRunner(swarms, swarms.docker(), request.timeout());
+            runs.start(originals);
+            runs.awaitHealthy(originals, TaskWaits.MONITOR_PERIOD);
+            removeFromPanal(survey, projects);
+            for (String project : projects) {
+                ComposeProjects.removeRecord(swarms.docker(), project);
+            }
+        } catch (IOException failed) {
+            throw CommandFailure.because(failed.getMessage() + "\n" + advice);
+        }
+        if (!removed.isEmpty()) {
+            throw CommandFailure.because(
+                    "The volumes are in Docker again, but it no longer has %s: run `docker compose up -d`."
+                            .formatted(String.join(", ", removed)));
+        }
+        swarms.say("Moved back to Docker: %s.".formatted(request.names()));
+        swarms.say(
+                "If DOCKER_HOST names Panal's socket, unset it wherever you run `docker compose` for these projects.");
+    }
+
+    /// Removes the projects' unused networks, and the containers that have no files of their own.
+    private void removeFromPanal(ProjectSurvey survey, Set<String> projects) throws IOException {
+        new WritableLayers(swarms).removeStaging(projects);
+        for (PlainContainer container : survey.containersInPanal(projects)) {
+            if (WritableLayers.readChanges(swarms.panal(), container).lasting().isEmpty()) {
+                swarms.panal().delete(Operation.CONTAINER_REMOVE, container.id());
+            }
+        }
+        Set<String> used = survey.panal().stream()
+                .filter(container -> !projects.contains(container.project()))
+                .flatMap(container -> container.networks().stream())
+                .collect(Collectors.toSet());
+        for (JsonObject network : swarms.panal().list(Operation.NETWORK_LIST)) {
+            boolean isOfProject =
+                    projects.contains(network.strings("Labels").getOrDefault(PlainContainer.PROJECT_LABEL, ""));
+            if (isOfProject && network.text("Driver").equals("bridge") && !used.contains(network.text("Name"))) {
+                swarms.panal().delete(Operation.NETWORK_REMOVE, network.text("Id"));
+            }
+        }
+    }
+}

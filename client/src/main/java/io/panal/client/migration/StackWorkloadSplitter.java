@@ -1,0 +1,73 @@
+package io.panal.client.migration;
+
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Collects the services and the plain containers of the swarm that stacks leave.
+record StackWorkloadSplitter(MigrationSwarms swarms, MigrationSnapshot survey) {
+    /// Divides Docker's workloads for a move to Panal.
+    ///
+    /// @param omitted the services that the user gives up, which are on neither side
+    WorkloadSplit readDocker(Set<String> stacks, Set<String> omitted) throws IOException {
+        List<Workload> moving = new ArrayList<>();
+        List<Workload> staying = listDockerContainers();
+        for (DockerService service : survey.services()) {
+            if (service.isStopped() || omitted.contains(service.name())) {
+                continue;
+            }
+            if (stacks.contains(service.stack()) && !service.isJob()) {
+                moving.add(Workload.ofService(
+                        service, survey.docker(), survey.whereabouts(service).volumes()));
+            } else {
+                staying.add(Workload.ofService(service, survey.docker(), List.of()));
+            }
+        }
+        return new WorkloadSplit(moving, staying, false);
+    }
+
+    /// Lists the containers that Panal's nodes report, and from other nodes those that Docker has on an overlay.
+    private List<Workload> listDockerContainers() throws IOException {
+        List<JsonObject> reports = survey.volumes().containers();
+        Set<String> reportedIds =
+                reports.stream().map(report -> report.text("ID")).collect(Collectors.toSet());
+        List<Workload> containers =
+                new ArrayList<>(reports.stream().map(Workload::ofReport).toList());
+        for (JsonObject task :
+                swarms.docker().list(RequestPath.of(Operation.TASK_LIST).filter("runtime", "attachment"))) {
+            String id = task.text("Spec.NetworkAttachmentSpec.ContainerID");
+            String node = survey.docker().hostname(task.text("NodeID"));
+            if (TaskWaits.hasProcess(task) && !reportedIds.contains(id) && !node.isEmpty()) {
+                containers.add(Workload.ofAttachment(
+                        "%.12s".formatted(id),
+                        node,
+                        task.trees("Spec.Networks").stream().map(survey.docker()::networkName)));
+            }
+        }
+        return containers;
+    }
+
+    /// Divides Panal's workloads for the way back. Of other servers' containers, only the overlays are known.
+    WorkloadSplit readPanal(Set<String> stacks) throws IOException {
+        String node = swarms.panal().get(Operation.SYSTEM_INFO).text("Name");
+        List<Workload> moving = new ArrayList<>();
+        List<Workload> staying = new ArrayList<>();
+        PlainContainer.list(swarms.panal()).forEach(container -> staying.add(Workload.ofContainer(container, node)));
+        survey.volumes()
+                .guests()
+                .forEach(guest -> staying.add(Workload.ofAttachment(
+                        guest.text("Name"), guest.text("Hostname"), guest.texts("Networks").stream())));
+        for (DockerService service : DockerService.all(survey.panal())) {
+            JsonObject original = survey.docker().services().getOrDefault(service.name(), JsonObject.empty());
+            TaskLocations whereabouts = TaskLocations.read(new DockerService(original, List.of()).mark());
+            List<Workload> side = stacks.contains(service.stack()) ? moving : staying;
+            side.add(Workload.ofService(service, survey.panal(), whereabouts.volumes()));
+        }
+        return new WorkloadSplit(moving, staying, true);
+    }
+}

@@ -1,0 +1,196 @@
+package io.panal.client.migration;
+
+import io.panal.client.deploy.SwarmVolumes;
+import io.panal.client.json.JsonObject;
+import io.panal.client.volume.DockerVolumes;
+import io.panal.client.volume.DockerVolumes.Carry;
+import io.panal.client.volume.DockerVolumes.ListedVolume;
+import io.panal.client.volume.DockerVolumes.Listing;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Where a service's tasks and local volumes are.
+///
+/// @param nodes the host names of its tasks
+/// @param running how many tasks ran before the stop; nobody waits for those that were broken already
+record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running) {
+    /// A volume on one node.
+    ///
+    /// @param dockerName differs from `name` for an anonymous volume
+    /// @param target where an anonymous volume is mounted; empty for others
+    record NodeVolume(String node, String name, String dockerName, String target) {
+        boolean isAnonymous() {
+            return !target.isEmpty();
+        }
+
+        NodeVolume on(String other) {
+            return new NodeVolume(other, name, dockerName, target);
+        }
+
+        /// An anonymous volume that has been in Panal has its new name in Docker too.
+        Optional<ListedVolume> in(Listing listing) {
+            return Stream.of(name, dockerName)
+                    .flatMap(known -> listing.volumes().stream()
+                            .filter(found -> found.name().equals(known))
+                            .filter(found -> found.hostname().equals(node)))
+                    .findFirst();
+        }
+
+        Carry toPanal(Listing listing) {
+            String present = in(listing).map(ListedVolume::name).orElse(dockerName);
+            return new Carry(node, present, present.equals(name) ? "" : name, false);
+        }
+
+        String subject() {
+            return "volume %s on %s".formatted(name, node);
+        }
+    }
+
+    TaskLocations {
+        nodes = nodes.stream().distinct().sorted().toList();
+        volumes = volumes.stream().distinct().toList();
+    }
+
+    /// Reads the label of a stopped service, and the containers of any other.
+    static TaskLocations of(DockerService service, Inventory docker, Listing listing, Findings findings)
+            throws IOException {
+        if (service.isStopped()) {
+            return read(service.mark());
+        }
+        List<JsonObject> tasks = service.latestTasks();
+        Set<String> ids = tasks.stream().map(task -> task.text("ID")).collect(Collectors.toSet());
+        List<ListedVolume> local = listing.volumes().stream()
+                .filter(found -> found.state() != DockerVolumes.State.ELSEWHERE)
+                .toList();
+        List<NodeVolume> volumes = new ArrayList<>();
+        Set<String> written = docker.volumeNames();
+        Set<String> taken = new HashSet<>(written);
+        listing.volumes().forEach(found -> taken.add(found.name()));
+        for (ListedVolume found : local) {
+            found.users().stream()
+                    .filter(user -> ids.contains(user.task()))
+                    .flatMap(user -> mounted(service, found, user.target(), taken, findings).stream())
+                    .forEach(volumes::add);
+        }
+        Set<String> names = new TreeSet<>(SwarmVolumes.named(service.object().tree("Spec")));
+        local.stream()
+                .filter(found -> !written.contains(found.name()) && service.mayMount(found.name()))
+                .filter(found ->
+                        found.users().stream().allMatch(user -> user.service().equals(service.name())))
+                .forEach(found -> names.add(found.name()));
+        for (String name : names) {
+            if (!isOfOneTask(service, name)
+                    || volumes.stream().noneMatch(held -> held.name().equals(name))) {
+                volumes.addAll(copies(service, name, local, findings));
+            }
+        }
+        List<String> nodes = tasks.stream()
+                .map(task -> docker.hostname(task.text("NodeID")))
+                .filter(hostname -> !hostname.isEmpty())
+                .toList();
+        return new TaskLocations(
+                nodes,
+                volumes,
+                service.tasks().stream().filter(TaskWaits::hasProcess).count());
+    }
+
+    private static boolean isOfOneTask(DockerService service, String volume) {
+        List<String> sources = SwarmVolumes.named(service.object().tree("Spec"));
+        return service.isSingle()
+                || (!sources.contains(volume) && sources.stream().anyMatch(source -> source.contains(".Task.Slot")));
+    }
+
+    /// @param taken the names that an anonymous volume must not get; its own is added
+    private static Optional<NodeVolume> mounted(
+            DockerService service, ListedVolume found, String target, Set<String> taken, Findings findings) {
+        if (!found.isAnonymous()
+                || SwarmVolumes.named(service.object().tree("Spec")).contains(found.name())) {
+            return Optional.of(named(found));
+        }
+        if (found.state() == DockerVolumes.State.EMPTY) {
+            return Optional.empty();
+        }
+        if (!service.isSingle()) {
+            findings.note(
+                    service.subject(),
+                    "its anonymous volumes at %s stay in Docker: the tasks get new ones, as after each restart"
+                            .formatted(target));
+            return Optional.empty();
+        }
+        String plain = service.name() + target.replaceAll("[^a-zA-Z0-9.-]+", "_");
+        String name = taken.add(plain) ? plain : plain + "_" + found.name().substring(0, 12);
+        findings.note(
+                service.subject(),
+                "its anonymous volume at %s becomes the volume %s: add it to the compose file if its files matter"
+                        .formatted(target, name));
+        return Optional.of(new NodeVolume(found.hostname(), name, found.name(), target));
+    }
+
+    private static List<NodeVolume> copies(DockerService service, String name, List<ListedVolume> local, Findings findings) {
+        List<NodeVolume> copies = local.stream()
+                .filter(found -> found.name().equals(name) && found.state() != DockerVolumes.State.EMPTY)
+                .map(TaskLocations::named)
+                .toList();
+        if (isOfOneTask(service, name) && copies.size() > 1) {
+            findings.refuse(
+                    service.subject(),
+                    "volume %s is on %s, and no task shows which one counts: start the service in Docker on the right node, or remove the old copies"
+                            .formatted(name, copies.stream().map(NodeVolume::node).collect(Collectors.joining(" and "))));
+        }
+        return copies;
+    }
+
+    private static NodeVolume named(ListedVolume found) {
+        return new NodeVolume(found.hostname(), found.name(), found.name(), "");
+    }
+
+    boolean wasRunning() {
+        return running > 0;
+    }
+
+    List<String> volumeNodes() {
+        return volumes.stream().map(NodeVolume::node).distinct().toList();
+    }
+
+    /// Makes a specification mount the anonymous volumes by their new names.
+    void nameVolumesIn(JsonObject spec) {
+        JsonObject container = spec.make("TaskTemplate.ContainerSpec");
+        for (NodeVolume held : volumes.stream().filter(NodeVolume::isAnonymous).toList()) {
+            List<JsonObject> mounts = new ArrayList<>(container.trees("Mounts"));
+            mounts.removeIf(mount -> Path.of(mount.text("Target")).equals(Path.of(held.target())));
+            mounts.add(JsonObject.empty()
+                    .put("Type", "volume")
+                    .put("Source", held.name())
+                    .put("Target", held.target()));
+            container.put("Mounts", mounts.stream().map(JsonObject::map).toList());
+        }
+    }
+
+    JsonObject json() {
+        List<?> held = volumes.stream()
+                .map(volume -> JsonObject.empty()
+                        .put("Node", volume.node())
+                        .put("Name", volume.name())
+                        .put("DockerName", volume.dockerName())
+                        .put("Target", volume.target())
+                        .map())
+                .toList();
+        return JsonObject.empty().put("Nodes", nodes).put("Volumes", held).put("Running", running);
+    }
+
+    static TaskLocations read(JsonObject json) {
+        List<NodeVolume> volumes = json.trees("Volumes").stream()
+                .map(held ->
+                        new NodeVolume(held.text("Node"), held.text("Name"), held.text("DockerName"), held.text("Target")))
+                .toList();
+        return new TaskLocations(json.texts("Nodes"), volumes, json.number("Running"));
+    }
+}

@@ -1,0 +1,118 @@
+package io.panal.client.migration;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds what is lost when some workloads change engines and others stay, in either direction.
+///
+/// @param isBack whether the workloads move from Panal to Docker
+/// @param projectByContainer the compose projects that could join the move, by the names of their containers
+record WorkloadSplit(
+        List<Workload> moving, List<Workload> staying, boolean isBack, Map<String, String> projectByContainer) {
+    WorkloadSplit(List<Workload> moving, List<Workload> staying, boolean isBack) {
+        this(moving, staying, isBack, Map.of());
+    }
+
+    /// Returns the losses as obstacles, and as notes those that may harm nobody.
+    Findings findLosses() {
+        var findings = new Findings();
+        for (Workload neighbour : staying) {
+            checkResources(neighbour, findings);
+            checkController(neighbour, false, findings);
+        }
+        moving.forEach(workload -> checkController(workload, true, findings));
+        return findings;
+    }
+
+    private void checkResources(Workload neighbour, Findings findings) {
+        boolean willRun = neighbour.isActive() || all().anyMatch(other -> drives(other, neighbour));
+        for (String resource : neighbour.resources()) {
+            List<Workload> sharers = moving.stream()
+                    .filter(workload -> workload.resources().contains(resource))
+                    .toList();
+            if (sharers.isEmpty()) {
+                continue;
+            }
+            boolean isNetwork = resource.startsWith("network ");
+            String loss = isNetwork
+                    ? "it stays behind, and no longer reaches %s on %s".formatted(joinNames(sharers), resource)
+                    : "it stays behind, and no longer shares %s with %s".formatted(resource, joinNames(sharers));
+            boolean cannotStartAgain = !isNetwork && !neighbour.isService();
+            if (willRun || cannotStartAgain) {
+                findings.refuse(neighbour.subject(), loss + ": " + suggestRemedy(neighbour));
+            } else {
+                findings.note(neighbour.subject(), loss + ", if it runs again");
+            }
+        }
+    }
+
+    private void checkController(Workload controller, boolean isMoving, Findings findings) {
+        List<Workload> otherSide = isMoving ? staying : moving;
+        List<Workload> targets =
+                otherSide.stream().filter(target -> drives(controller, target)).toList();
+        for (Workload target : targets) {
+            findings.refuse(
+                    target.subject(),
+                    "%s drives it through the engine's socket, and only one of them moves: %s"
+                            .formatted(controller.subject(), suggestRemedy(isMoving ? target : controller)));
+        }
+        List<Workload> unseen = otherSide.stream()
+                .filter(other -> (other.isActive() || other.isService()) && !targets.contains(other))
+                .toList();
+        boolean isUnknownProgram = KnownController.recognize(controller).isEmpty();
+        if (controller.hasSocket() && controller.isActive() && isUnknownProgram && !unseen.isEmpty()) {
+            String loss = "it uses the engine's socket, and no longer sees " + joinNames(unseen);
+            // A dashboard that stays must not make every move need --force.
+            if (isMoving) {
+                findings.refuse(controller.subject(), loss + ": move it last");
+            } else {
+                findings.note(controller.subject(), loss);
+            }
+        }
+    }
+
+    /// Returns whether labels or arguments show that one workload acts on another.
+    private boolean drives(Workload controller, Workload target) {
+        Optional<KnownController> known = KnownController.recognize(controller);
+        boolean canAct = controller.isActive() && (known.isPresent() || controller.hasSocket());
+        if (!canAct || controller.equals(target)) {
+            return false;
+        }
+        boolean hasLabel = known.isPresent()
+                ? known.get().drives(target)
+                : Stream.of(KnownController.values()).anyMatch(kind -> kind.hasLabelOn(target) && !isPresent(kind));
+        Pattern name = Pattern.compile("(?<![\\w./-])" + Pattern.quote(target.name()) + "(?![\\w.-])");
+        return hasLabel
+                || (controller.hasSocket() && controller.arguments().stream().anyMatch(name.asPredicate()));
+    }
+
+    private boolean isPresent(KnownController kind) {
+        return all().anyMatch(workload -> KnownController.recognize(workload).equals(Optional.of(kind)));
+    }
+
+    private Stream<Workload> all() {
+        return Stream.concat(moving.stream(), staying.stream());
+    }
+
+    private String suggestRemedy(Workload neighbour) {
+        String project = projectByContainer.get(neighbour.name());
+        if (project != null) {
+            return "name project %s too".formatted(project);
+        }
+        if (!neighbour.isService()) {
+            String engine = isBack ? "Docker" : "Panal (DOCKER_HOST=unix://%s)".formatted(ServicePlan.SOCKET);
+            return "remove %s, and after the move create it in %s".formatted(neighbour.name(), engine);
+        }
+        return neighbour.isActive()
+                ? "move %s too".formatted(neighbour.name())
+                : "give %s the mode replicated with 0 replicas, so that it can move too".formatted(neighbour.name());
+    }
+
+    private static String joinNames(List<Workload> workloads) {
+        return workloads.stream().map(Workload::name).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,135 @@
+package io.panal.client.progress;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
+import io.panal.core.model.TaskStatus;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/// Explains why tasks of a service do not run.
+public final class MissingTaskReasons {
+    private static final int LONGEST = 5;
+
+    private final EngineClient engine;
+    private final Instant now;
+
+    public MissingTaskReasons(EngineClient engine, Instant now) {
+        this.engine = engine;
+        this.now = now;
+    }
+
+    /// Returns a line for each missing task. If no node accepts a task, a line for each node follows.
+    ///
+    /// @return empty if all tasks run and no update is in progress
+    public List<String> of(JsonObject service, ProgressState standing) throws IOException {
+        List<String> lines = new ArrayList<>();
+        String name = service.text("Spec.Name");
+        if (!standing.failure().isEmpty()) {
+            lines.add(name + ": " + standing.failure());
+        }
+        boolean isUpdating = service.text("UpdateStatus.State").equals("updating");
+        service.texts("Waits").forEach(wait -> lines.add(name + ": " + wait));
+        if (isUpdating && !service.has("Waits")) {
+            lines.add(name + ": " + service.text("UpdateStatus.Message"));
+        }
+        boolean homeless = !isUpdating
+                && standing.lacking().isEmpty()
+                && (standing.running() < standing.desired() || standing.isNowhere(service));
+        for (List<JsonObject> place : standing.lacking()
+                .subList(0, Math.min(LONGEST, standing.lacking().size()))) {
+            lines.add(name + placeOf(place.getFirst()) + ": " + reason(place));
+            homeless |= isHomeless(place.getFirst());
+        }
+        if (standing.lacking().size() > LONGEST) {
+            lines.add(name + ": and " + (standing.lacking().size() - LONGEST) + " more tasks");
+        }
+        if (homeless) {
+            lines.addAll(nodes(service));
+        }
+        return lines;
+    }
+
+    /// The error of the newest task that has failed. The tasks that cause a rollback are not of the present
+    /// specification, so no other line names them.
+    public Optional<String> ofRollback(JsonObject service) throws IOException {
+        RequestPath all = RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service.text("ID"))));
+        return engine.list(all).stream()
+                .filter(task -> TaskStateRanks.actual(task) > TaskStateRanks.COMPLETE && hasFailed(task))
+                .max(Comparator.comparing(task -> Instant.parse(task.text("Status.Timestamp"))))
+                .map(task -> service.text("Spec.Name") + placeOf(task) + ": " + reason(List.of(task)));
+    }
+
+    /// A task that was killed after its grace period has an error too, and so has one that waits to be stopped.
+    public static boolean hasFailed(JsonObject task) {
+        return !task.text("Status.Err").isEmpty()
+                && !List.of("shutdown", "running").contains(task.text("Status.State"));
+    }
+
+    /// The end of a task's name; empty for a job's first task while it has no node.
+    private static String placeOf(JsonObject task) {
+        String place =
+                task.number("Slot") == 0 ? Text.shortId(task.text("NodeID")) : Long.toString(task.number("Slot"));
+        return place.isEmpty() ? "" : "." + place;
+    }
+
+    /// Whether no node accepts the task.
+    private static boolean isHomeless(JsonObject task) {
+        return task.text("Status.State").equals("pending")
+                && TaskStatus.Reason.ofForeign(task.text("Status.Err")) == TaskStatus.Reason.NO_SUITABLE_NODE;
+    }
+
+    /// The state of the newest task, or the error of the one before it.
+    private String reason(List<JsonObject> place) {
+        JsonObject task = place.getFirst();
+        String state = task.text("Status.State");
+        String error = task.text("Status.Err");
+        String since = Text.ago(task.text("Status.Timestamp"), now).toLowerCase(Locale.ROOT);
+        if (!error.isEmpty()) {
+            return "%s, %s (%s)".formatted(state, error.replace('\n', ' '), since);
+        }
+        List<JsonObject> failed = place.stream().filter(MissingTaskReasons::hasFailed).toList();
+        if (!failed.isEmpty()) {
+            JsonObject last = failed.getFirst();
+            return "%s; the task before %s: %s (%s)%s"
+                    .formatted(
+                            state,
+                            last.text("Status.State"),
+                            last.text("Status.Err").replace('\n', ' '),
+                            Text.ago(last.text("Status.Timestamp"), now).toLowerCase(Locale.ROOT),
+                            failed.size() > 1 ? ", as did " + (failed.size() - 1) + " before it" : "");
+        }
+        String message = task.text("Status.Message");
+        return message.isEmpty() || message.equals(state)
+                ? "%s (%s)".formatted(state, since)
+                : "%s, %s (%s)".formatted(state, message, since);
+    }
+
+    /// Why each node refuses a task; Docker daemons do not provide this.
+    private List<String> nodes(JsonObject service) throws IOException {
+        List<String> lines = new ArrayList<>();
+        try {
+            for (JsonObject node : engine.list(RequestPath.of(Operation.SERVICE_NODES, service.text("ID")))) {
+                String reason = node.text("Reason");
+                lines.add("    node " + node.text("Hostname") + " "
+                        + (reason.isEmpty() ? "accepts another task" : reason));
+            }
+            lines.sort(Text.NATURAL);
+            return lines;
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return List.of("    this daemon does not report reasons for each node");
+            }
+            throw refused;
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.panal.client.stack;
+
+import io.panal.client.deploy.RunningStack;
+import io.panal.compose.reading.DockerRule;
+import io.panal.compose.reading.FileSource;
+import io.panal.compose.reading.Projects;
+import io.panal.compose.reading.ReadResult;
+import io.panal.compose.reading.Request;
+import io.panal.compose.stack.ClientHost;
+import io.panal.compose.stack.Planning;
+import io.panal.compose.stack.StackPlan;
+import io.panal.compose.stack.Stacks;
+import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Problem;
+import io.panal.compose.tree.Scalar;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// A compose file that somebody typed into a browser. Its two texts are all the files and variables that it can reach.
+///
+/// @param variables the variables in the format of `.env`
+public record EditedComposeFile(String stack, String text, String variables) {
+    private static final String DIRECTORY = "/(page)";
+    private static final String FILE = DIRECTORY + "/compose.yaml";
+    private static final String VARIABLES = DIRECTORY + "/.env";
+    private static final String PROJECT_NAME = "COMPOSE_PROJECT_NAME";
+    private static final String NO_FILES = "the page has no other files: write variables under `environment`, a"
+            + " config as `content` and a secret as `environment: VARIABLE`, or use `panal stack deploy`";
+    private static final String READS_AS_COMPOSE = "; the page reads it as compose does: to get Docker's result,"
+            + " edit the key, or use `panal stack deploy --read-as docker`";
+
+    /// The server shares its memory among all users. This is enough for a range of 5,000 ports.
+    private static final long LARGEST = 4_000_000;
+
+    /// An error or warning.
+    ///
+    /// @param line the line of the compose file; zero if it is about something else
+    public record Note(int line, String text) {}
+
+    /// @param plan empty if there are problems
+    /// @param keptVariables the variables that are no secret's content
+    record PlanResult(Optional<StackPlan> plan, List<Note> problems, List<Note> warnings, String keptVariables) {}
+
+    /// One file at a time, so that many requests together need no more memory than one. This waits for no manager.
+    PlanResult plan(RunningStack running) {
+        synchronized (EditedComposeFile.class) {
+            return planAlone(running);
+        }
+    }
+
+    /// Returns a warning for each way in which `docker stack deploy` would read the file differently.
+    ///
+    /// The variables count as exported for Docker, because the user typed them for this file.
+    List<Note> compareWithDocker() {
+        Set<DockerRule> rules = EnumSet.complementOf(EnumSet.of(DockerRule.NO_DOT_ENV, DockerRule.MERGING));
+        synchronized (EditedComposeFile.class) {
+            if (!(readProject(Set.of()) instanceof ReadResult.Read compose)
+                    || findDifferingKeys(compose, rules).isEmpty()) {
+                return List.of();
+            }
+            List<Note> warnings = new ArrayList<>();
+            for (DockerRule rule : rules) {
+                List<String> keys = findDifferingKeys(compose, Set.of(rule));
+                if (!keys.isEmpty()) {
+                    warnings.add(new Note(0, rule.describeFor(keys) + READS_AS_COMPOSE));
+                }
+            }
+            return warnings;
+        }
+    }
+
+    private List<String> findDifferingKeys(ReadResult.Read compose, Set<DockerRule> rules) {
+        return readProject(rules) instanceof ReadResult.Read docker
+                ? Projects.differingKeys(compose.project(), docker.project())
+                : List.of();
+    }
+
+    private ReadResult readProject(Set<DockerRule> rules) {
+        var request = new Request(DIRECTORY, List.of(FILE), List.of(), List.of(), Optional.of(stack), new TreeMap<>());
+        return Projects.read(request.withRules(rules), this::read, LARGEST);
+    }
+
+    private PlanResult planAlone(RunningStack running) {
+        return switch (readProject(Set.of())) {
+            case ReadResult.Read read -> plan(read, running);
+            case ReadResult.Refused(List<Problem> problems) -> refused(problems, List.of());
+        };
+    }
+
+    private PlanResult plan(ReadResult.Read read, RunningStack running) {
+        Mapping project = withKeptSecrets(read, running);
+        return switch (Stacks.plan(project, this::read, new NoHost(), read.environment())) {
+            case Planning.Refused(List<Problem> problems) -> refused(problems, read.remarks());
+            case Planning.Planned(StackPlan plan, List<Problem> remarks) -> {
+                List<Problem> warnings = new ArrayList<>(read.remarks());
+                warnings.addAll(remarks);
+                warnings.addAll(keptCopies(read));
+                List<Problem> builds = plan.builds().stream()
+                        .map(build -> new Problem(
+                                build.place(),
+                                "build",
+                                "the page builds no images: set `image`, or use `panal stack deploy`"))
+                        .toList();
+                yield builds.isEmpty()
+                        ? new PlanResult(Optional.of(plan), List.of(), notes(warnings), keptVariables(read))
+                        : refused(builds, warnings);
+            }
+        };
+    }
+
+    private FileSource.Result read(String path, int atMostBytes) {
+        if (!path.equals(FILE) && !path.equals(VARIABLES)) {
+            return new FileSource.Result.Unreadable(NO_FILES);
+        }
+        byte[] bytes = (path.equals(FILE) ? text : variables).getBytes(StandardCharsets.UTF_8);
+        return bytes.length > atMostBytes
+                ? new FileSource.Result.TooLong(bytes.length)
+                : new FileSource.Result.Content(bytes);
+    }
+
+    /// A secret whose variable is not given stays as the swarm has it, so that nobody types a password for each
+    /// change.
+    private static Mapping withKeptSecrets(ReadResult.Read read, RunningStack running) {
+        Mapping all = read.project().below("secrets");
+        Mapping kept = all;
+        for (String key : all.entries().keySet()) {
+            Mapping secret = all.below(key);
+            Optional<String> version = secret.text("environment")
+                    .filter(variable -> !read.environment().containsKey(variable))
+                    .flatMap(_ -> running.versionOfSecret(secret.text("name").orElse(running.name() + "_" + key)));
+            if (version.isPresent()) {
+                kept = kept.plus(
+                        key,
+                        Mapping.of("external", Scalar.plain(secret.place(), "true"))
+                                .plus("name", Scalar.quoted(secret.place(), version.get())));
+            }
+        }
+        return all.entries().isEmpty() ? read.project() : read.project().plus("secrets", kept);
+    }
+
+    private static Set<String> secretVariables(ReadResult.Read read) {
+        Mapping secrets = read.project().below("secrets");
+        return secrets.entries().keySet().stream()
+                .flatMap(key -> secrets.below(key).text("environment").stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /// `URL=db://me:${PASSWORD}@db` is kept with the password in it.
+    private static List<Problem> keptCopies(ReadResult.Read read) {
+        Set<String> secrets = secretVariables(read);
+        List<Problem> warnings = new ArrayList<>();
+        for (String secret : secrets) {
+            String content = read.environment().getOrDefault(secret, "");
+            read.environment().entrySet().stream()
+                    .filter(each ->
+                            !secrets.contains(each.getKey()) && !each.getKey().equals(PROJECT_NAME))
+                    .filter(each -> !content.isEmpty() && each.getValue().contains(content))
+                    .findFirst()
+                    .ifPresent(copy -> warnings.add(new Problem(
+                            read.project().below("secrets").place(),
+                            "secrets",
+                            ("the variable `%s` contains the secret `%s`, and the swarm keeps it in a config that"
+                                            + " others can read: make it a secret too")
+                                    .formatted(copy.getKey(), secret))));
+        }
+        return warnings;
+    }
+
+    private String keptVariables(ReadResult.Read read) {
+        Map<String, String> kept = new LinkedHashMap<>(read.environment());
+        boolean hasSecret = kept.keySet().removeAll(secretVariables(read));
+        kept.remove(PROJECT_NAME);
+        return !hasSecret
+                ? variables
+                : kept.entrySet().stream()
+                        .map(each -> each.getKey() + "=" + quoted(each.getValue()) + "\n")
+                        .collect(Collectors.joining());
+    }
+
+    private static String quoted(String value) {
+        return value.matches("[\\w./:@+-]*") ? value : '"' + value.replaceAll("[\\\\\"$]", "\\\\$0") + '"';
+    }
+
+    private static PlanResult refused(List<Problem> problems, List<Problem> warnings) {
+        return new PlanResult(Optional.empty(), notes(problems), notes(warnings), "");
+    }
+
+    static List<Note> notes(List<Problem> problems) {
+        return problems.stream().map(EditedComposeFile::note).toList();
+    }
+
+    private static Note note(Problem problem) {
+        boolean isInFile = problem.place().file().equals(FILE);
+        String text = isInFile
+                ? (problem.path().isEmpty() ? "" : problem.path() + ": ") + problem.message()
+                : problem.toString();
+        return new Note(isInFile ? problem.place().line() : 0, text.replace(DIRECTORY + "/", ""));
+    }
+
+    /// Says that all paths exist, so that a refusal names the true reason.
+    private record NoHost() implements ClientHost {
+        @Override
+        public Files files(String path, int atMostBytes) {
+            return new Files.NotCopyable("the page has no files");
+        }
+
+        @Override
+        public Sharing sharing(String path) {
+            return new Sharing.None("only `panal stack deploy` has the folder of a compose file");
+        }
+
+        @Override
+        public boolean exists(String path) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.panal.compose.reading;
+
+import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Place;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Finds invalid names, keys that contradict each other, and services without an image.
+final class ConsistencyChecks {
+    /// Two keys with the same meaning, whose values are numbers.
+    private record EquivalentKeys(String key, List<String> inDeploy) {}
+
+    private static final List<EquivalentKeys> TWICE = List.of(
+            new EquivalentKeys("scale", List.of("replicas")),
+            new EquivalentKeys("cpus", List.of("resources", "limits", "cpus")),
+            new EquivalentKeys("mem_limit", List.of("resources", "limits", "memory")),
+            new EquivalentKeys("mem_reservation", List.of("resources", "reservations", "memory")),
+            new EquivalentKeys("pids_limit", List.of("resources", "limits", "pids")));
+
+    private final Mapping project;
+    private final Diagnostics findings;
+
+    ConsistencyChecks(Mapping project, Diagnostics findings) {
+        this.project = project;
+        this.findings = findings;
+    }
+
+    void check() {
+        for (String kind : List.of("services", "jobs", "networks", "volumes", "configs", "secrets", "models")) {
+            project.below(kind).entries().forEach((name, entry) -> {
+                name(name, entry.place(), KeyPath.of(kind, name));
+                if (entry.value() instanceof Mapping object) {
+                    object(kind, object, entry.place(), KeyPath.of(kind, name));
+                }
+            });
+        }
+        project.below("jobs").entries().forEach((name, entry) -> {
+            if (project.below("services").at(name).isPresent()) {
+                findings.problem(entry.place(), KeyPath.of("jobs", name), "a service has this name already");
+            }
+        });
+    }
+
+    private void name(String name, Place place, KeyPath trail) {
+        boolean isName = !name.isEmpty() && name.chars().allMatch(ConsistencyChecks::isOfName);
+        if (!isName) {
+            findings.problem(place, trail, "a name consists of letters from a to z, digits, `.`, `_` and `-`");
+        }
+    }
+
+    private static boolean isOfName(int each) {
+        return "._-".indexOf(each) >= 0 || (each < 128 && Character.isLetterOrDigit(each));
+    }
+
+    private void object(String kind, Mapping object, Place place, KeyPath trail) {
+        switch (kind) {
+            case "configs", "secrets" -> onlyOne(object, List.of("file", "content", "environment"), place, trail);
+            case "services" -> service(object, place, trail);
+            case "jobs" -> {
+                service(object, place, trail);
+                if (Stream.of("manual", "schedule")
+                        .noneMatch(key -> object.below("triggers").at(key).isPresent())) {
+                    findings.problem(place, trail.at("triggers"), "needs `manual` or `schedule`");
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private void onlyOne(Mapping object, List<String> keys, Place place, KeyPath trail) {
+        List<String> present =
+                keys.stream().filter(key -> object.at(key).isPresent()).toList();
+        if (present.size() > 1) {
+            findings.problem(
+                    place, trail, "has `%s`; only one of them is allowed".formatted(String.join("` and `", present)));
+        }
+    }
+
+    private void service(Mapping service, Place place, KeyPath trail) {
+        if (Stream.of("image", "build", "provider")
+                .noneMatch(key -> service.at(key).isPresent())) {
+            findings.problem(place, trail, "needs an `image`, or `build` to make one");
+        }
+        if (!service.below("networks").entries().isEmpty()) {
+            onlyOne(service, List.of("network_mode", "networks"), place, trail);
+        }
+        TWICE.forEach(twice -> same(service, twice, trail));
+        long copies = Long.parseLong(service.text("scale")
+                .or(() -> service.below("deploy").text("replicas"))
+                .orElse("1"));
+        if (service.at("container_name").isPresent() && copies > 1) {
+            findings.remark(
+                    place, trail.at("container_name"), "it becomes a DNS name for all %d tasks".formatted(copies));
+        }
+    }
+
+    private void same(Mapping service, EquivalentKeys twice, KeyPath trail) {
+        Mapping below = service.below("deploy");
+        for (String step : twice.inDeploy().subList(0, twice.inDeploy().size() - 1)) {
+            below = below.below(step);
+        }
+        Optional<BigDecimal> ofService = service.text(twice.key()).map(BigDecimal::new);
+        Optional<BigDecimal> deployed = below.text(twice.inDeploy().getLast()).map(BigDecimal::new);
+        if (ofService.isPresent() && deployed.isPresent() && ofService.get().compareTo(deployed.get()) != 0) {
+            findings.problem(
+                    service.at(twice.key()).orElse(service).place(),
+                    trail.at(twice.key()),
+                    "differs from `deploy.%s`, which has the same meaning"
+                            .formatted(String.join(".", twice.inDeploy())));
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.panal.compose.reading;
+
+import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Place;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+
+/// Finds services and jobs that wait for each other.
+///
+/// Docker's swarm ignores `depends_on`, so it deploys such a cycle. A project that has only the plain dependencies
+/// that Docker reads therefore gets a warning and loses them. Any other project with a cycle is refused.
+final class DependencyCycleCheck {
+    private final Mapping project;
+    private final Mapping services;
+    private final Diagnostics findings;
+    private final boolean isPlain;
+    private boolean hasCycle;
+
+    /// Services that were already checked.
+    private final SequencedSet<String> free = new LinkedHashSet<>();
+
+    DependencyCycleCheck(Mapping project, Diagnostics findings) {
+        SequencedMap<String, Mapping.Entry> all =
+                new LinkedHashMap<>(project.below("jobs").entries());
+        all.putAll(project.below("services").entries());
+        this.services = new Mapping(project.place(), all);
+        this.findings = findings;
+        this.project = project;
+        this.isPlain = project.below("jobs").entries().isEmpty()
+                && all.keySet().stream().map(services::below).allMatch(DependencyCycleCheck::hasOnlyPlainDependencies);
+    }
+
+    private static boolean hasOnlyPlainDependencies(Mapping service) {
+        Mapping dependencies = service.below("depends_on");
+        return dependencies.entries().keySet().stream()
+                .flatMap(name -> dependencies.below(name).text("condition").stream())
+                .allMatch("service_started"::equals);
+    }
+
+    /// Reports the cycles, and returns the project, without its dependencies if plain ones form a cycle.
+    Mapping resolve() {
+        for (String name : services.entries().keySet()) {
+            if (!free.contains(name)) {
+                follow(name);
+            }
+        }
+        if (!hasCycle || !isPlain) {
+            return project;
+        }
+        SequencedMap<String, Mapping.Entry> independent = new LinkedHashMap<>(services.entries());
+        independent.replaceAll((name, entry) ->
+                new Mapping.Entry(entry.place(), services.below(name).without("depends_on")));
+        return project.plus("services", new Mapping(project.below("services").place(), independent));
+    }
+
+    /// Follows the dependencies of a service. Uses a loop instead of recursion, because chains may be long.
+    private void follow(String start) {
+        SequencedSet<String> path = new LinkedHashSet<>(List.of(start));
+        List<List<String>> open = new ArrayList<>(List.of(others(start)));
+        while (!open.isEmpty()) {
+            List<String> others = open.getLast();
+            if (others.isEmpty()) {
+                open.removeLast();
+                free.add(path.removeLast());
+                continue;
+            }
+            String next = others.removeLast();
+            if (path.contains(next)) {
+                circle(path, next);
+                free.addAll(path);
+                return;
+            }
+            if (!free.contains(next)) {
+                path.add(next);
+                open.add(others(next));
+            }
+        }
+    }
+
+    private void circle(SequencedSet<String> path, String first) {
+        List<String> circle = new ArrayList<>(
+                path.stream().dropWhile(each -> !each.equals(first)).toList());
+        circle.add(first);
+        hasCycle = true;
+        Place place = services.below(first).place();
+        KeyPath trail = KeyPath.of("services", first, "depends_on");
+        String message = "services wait for each other: " + String.join(" -> ", circle);
+        if (isPlain) {
+            findings.remark(place, trail, message + "; so all services start at once, as in Docker's swarm");
+        } else {
+            findings.problem(place, trail, message);
+        }
+    }
+
+    private List<String> others(String name) {
+        return new ArrayList<>(
+                services.below(name).below("depends_on").entries().keySet());
+    }
+}

@@ -1,0 +1,55 @@
+package io.panal.compose.reading;
+
+import io.panal.compose.tree.Place;
+import io.panal.compose.tree.Problem;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+
+/// Collects errors and warnings for the user while a project is read.
+final class Diagnostics {
+    /// The most errors to report. More errors usually have the same cause.
+    private static final int MOST = 50;
+
+    private final SequencedSet<Problem> problems = new LinkedHashSet<>();
+    private final SequencedSet<Problem> remarks = new LinkedHashSet<>();
+
+    void problem(Place place, KeyPath trail, String message) {
+        add(problems, new Problem(place, trail.toString(), message));
+    }
+
+    void remark(Place place, KeyPath trail, String message) {
+        add(remarks, new Problem(place, trail.toString(), message));
+    }
+
+    boolean hasProblems() {
+        return !problems.isEmpty();
+    }
+
+    /// In the order of the files, and within each file from top to bottom.
+    List<Problem> problems() {
+        return sorted(problems);
+    }
+
+    List<Problem> remarks() {
+        return sorted(remarks);
+    }
+
+    private static List<Problem> sorted(SequencedSet<Problem> all) {
+        List<String> files =
+                all.stream().map(problem -> problem.place().file()).distinct().toList();
+        return all.stream()
+                .sorted(Comparator.comparingInt((Problem problem) ->
+                                files.indexOf(problem.place().file()))
+                        .thenComparingInt(problem -> problem.place().line())
+                        .thenComparingInt(problem -> problem.place().column()))
+                .toList();
+    }
+
+    private static void add(SequencedSet<Problem> all, Problem problem) {
+        if (all.size() < MOST) {
+            all.add(problem);
+        }
+    }
+}

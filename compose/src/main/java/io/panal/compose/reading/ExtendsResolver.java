@@ -1,0 +1,114 @@
+package io.panal.compose.reading;
+
+import io.panal.compose.specification.Specification;
+import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Place;
+import io.panal.core.text.Suggestions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Function;
+
+/// Merges each service of a file with the service that it extends.
+final class ExtendsResolver {
+    private static final int LONGEST_CHAIN = 100;
+
+    /// The files of a project, so that each one is read only once.
+    private record FileCache(Function<String, Document> source, Map<String, ExtendsResolver> known, ProjectSizeBudget growth) {}
+
+    private final String path;
+    private final Document document;
+    private final FileCache files;
+    private final Diagnostics findings;
+    private final Mapping services;
+    private final SequencedMap<String, Mapping> whole = new LinkedHashMap<>();
+
+    private ExtendsResolver(String path, Document document, FileCache files, Diagnostics findings) {
+        this.path = path;
+        this.document = document;
+        this.files = files;
+        this.findings = findings;
+        this.services = document.tree().below("services");
+    }
+
+    /// Returns the file with all extended services merged. These may be in the same file or in others.
+    static Mapping extended(
+            String path, Document document, Function<String, Document> others, Diagnostics findings, ProjectSizeBudget growth) {
+        FileCache files = new FileCache(others, new LinkedHashMap<>(), growth);
+        ExtendsResolver file = new ExtendsResolver(path, document, files, findings);
+        files.known().put(path, file);
+        return file.all();
+    }
+
+    private Mapping all() {
+        SequencedMap<String, Mapping.Entry> extended = new LinkedHashMap<>(services.entries());
+        for (String name : services.entries().keySet()) {
+            if (services.below(name).at("extends").isPresent()) {
+                extended.computeIfPresent(
+                        name, (_, entry) -> new Mapping.Entry(entry.place(), service(name, new ArrayList<>())));
+            }
+        }
+        return extended.isEmpty()
+                ? document.tree()
+                : document.tree().plus("services", new Mapping(services.place(), extended));
+    }
+
+    /// @param chain the services that led here, each with its file
+    private Mapping service(String name, List<String> chain) {
+        Mapping known = whole.get(name);
+        if (known != null) {
+            return known;
+        }
+        Mapping extending = services.below(name);
+        Mapping service = extending
+                .below("extends")
+                .text("service")
+                .map(base -> over(name, extending, base, chain))
+                .orElse(extending);
+        whole.put(name, service);
+        return service;
+    }
+
+    private Mapping over(String name, Mapping extending, String base, List<String> chain) {
+        Mapping reference = extending.below("extends");
+        KeyPath trail = KeyPath.of("services", name, "extends");
+        Place place = reference.place();
+        Mapping alone = extending.without("extends");
+        String step = "`%s` in %s".formatted(name, path);
+        boolean isCircle = chain.contains(step);
+        chain.add(step);
+        if (isCircle || chain.size() > LONGEST_CHAIN) {
+            String steps = String.join(" -> ", chain.subList(Math.max(0, chain.size() - 10), chain.size()));
+            findings.problem(
+                    place, trail, (isCircle ? "services extend each other: " : "the chain is too long: ") + steps);
+            return alone;
+        }
+        Optional<String> file = reference.text("file");
+        ExtendsResolver other = file.map(this::file).orElse(this);
+        if (other.services.at(base).isEmpty()) {
+            String question =
+                    Suggestions.question(base, other.services.entries().sequencedKeySet());
+            findings.problem(place, trail, "there is no service `%s` in %s%s".formatted(base, other.path, question));
+            return alone;
+        }
+        Mapping inherited = other.service(base, chain);
+        if (!files.growth().admits(inherited)) {
+            return alone;
+        }
+        Mapping earlier = document.remainderOf(inherited, List.of("services", name));
+        return TreeOverlay.of(Specification.SERVICE, earlier, alone) instanceof Mapping service ? service : alone;
+    }
+
+    private ExtendsResolver file(String other) {
+        ExtendsResolver known = files.known().get(other);
+        if (known != null) {
+            return known;
+        }
+        ExtendsResolver read = new ExtendsResolver(other, files.source().apply(other), files, findings);
+        files.known().put(other, read);
+        return read;
+    }
+}

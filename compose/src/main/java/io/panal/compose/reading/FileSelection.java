@@ -1,0 +1,96 @@
+package io.panal.compose.reading;
+
+import io.panal.compose.tree.Place;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// The files of a project, and their directory and variables.
+///
+/// @param files absolute paths, or `-` for the standard input; later files override earlier ones
+record FileSelection(List<String> files, ReadContext surroundings) {
+    private static final List<String> ON = List.of("1", "true");
+    private static final List<String> NAMES =
+            List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
+    private static final List<String> OVERRIDES = List.of(
+            "compose.override.yml",
+            "compose.override.yaml",
+            "docker-compose.override.yml",
+            "docker-compose.override.yaml");
+
+    /// Selects files like compose: those that the user names, otherwise `COMPOSE_FILE`, otherwise the default file
+    /// in this directory or the nearest one above.
+    ///
+    /// @return a selection without files if there are none; the findings then contain the error
+    static FileSelection of(Request request, TextFileReader texts, Diagnostics findings) {
+        ReadContext here = new ReadContext(request.directory(), request.environment(), request.rules());
+        List<String> named = request.files();
+        if (named.isEmpty()) {
+            // `.env` may set `COMPOSE_FILE`. Without other files it is read from the present directory.
+            ReadContext known = with(request, here, texts.unheard());
+            String separator = known.variable("COMPOSE_PATH_SEPARATOR").orElse(":");
+            named = known.variable("COMPOSE_FILE")
+                    .filter(files -> !files.isBlank() && !separator.isEmpty())
+                    .map(files -> List.of(files.split(Pattern.quote(separator), -1)))
+                    .orElse(List.of());
+        }
+        List<String> files = named.isEmpty()
+                ? usual(request.directory(), texts)
+                : named.stream()
+                        .map(file -> file.equals("-") ? file : here.path(file))
+                        .toList();
+        if (files.isEmpty()) {
+            findings.problem(
+                    new Place(request.directory(), 1, 1),
+                    KeyPath.of(),
+                    "there is no %s here or above".formatted(String.join(", ", NAMES)));
+            return new FileSelection(files, here);
+        }
+        String directory = files.getFirst().equals("-") ? request.directory() : ReadContext.above(files.getFirst());
+        return new FileSelection(files, with(request, here.in(directory), texts));
+    }
+
+    private static List<String> usual(String directory, TextFileReader texts) {
+        for (String at = directory; ; at = ReadContext.above(at)) {
+            Optional<String> file = first(at, NAMES, texts);
+            if (file.isPresent()) {
+                List<String> files = new ArrayList<>(List.of(file.get()));
+                first(at, OVERRIDES, texts).ifPresent(files::add);
+                return files;
+            }
+            if (at.equals("/")) {
+                return List.of();
+            }
+        }
+    }
+
+    private static Optional<String> first(String directory, List<String> names, TextFileReader texts) {
+        return names.stream()
+                .map(name -> directory.equals("/") ? "/" + name : directory + "/" + name)
+                .filter(texts::isThere)
+                .findFirst();
+    }
+
+    /// Adds the environment files that the user names, otherwise `COMPOSE_ENV_FILES`, otherwise `.env` unless it
+    /// is disabled.
+    private static ReadContext with(Request request, ReadContext surroundings, TextFileReader texts) {
+        ReadContext here = new ReadContext(request.directory(), request.environment(), request.rules());
+        List<String> named = request.environmentFiles().isEmpty()
+                ? here.variable("COMPOSE_ENV_FILES")
+                        .filter(files -> !files.isBlank())
+                        .map(files -> List.of(files.split(",", -1)))
+                        .orElse(List.of())
+                : request.environmentFiles();
+        String usual = surroundings.path(".env");
+        // Docker decrypts nothing, so an encrypted file is meant for Panal.
+        boolean isOff = (here.follows(DockerRule.NO_DOT_ENV) && !texts.isEncrypted(usual))
+                || here.variable("COMPOSE_DISABLE_ENV_FILE")
+                        .filter(ON::contains)
+                        .isPresent();
+        List<String> files = named.isEmpty() && !isOff && texts.isThere(usual)
+                ? List.of(usual)
+                : named.stream().map(here::path).toList();
+        return texts.with(files, surroundings, new Place(files.isEmpty() ? usual : files.getFirst(), 1, 1), KeyPath.of());
+    }
+}

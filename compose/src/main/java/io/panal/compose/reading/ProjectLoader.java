@@ -1,0 +1,191 @@
+package io.panal.compose.reading;
+
+import io.panal.compose.specification.KeyShape;
+import io.panal.compose.specification.Specification;
+import io.panal.compose.specification.SpecificationKey;
+import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Place;
+import io.panal.compose.tree.Scalar;
+import io.panal.compose.tree.Tree;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+
+/// Merges the files of a project, including the services that they extend and the files that they include.
+final class ProjectLoader {
+    private static final int MOST_FILES = 1_000;
+    private static final int DEEPEST = 50;
+
+    /// An included project depends only on these values, so that equal ones are read only once.
+    private record IncludeKey(List<String> paths, ReadContext surroundings) {}
+
+    private final TextFileReader texts;
+    private final Diagnostics findings;
+    private final ProjectSizeBudget growth;
+    private final ServiceFiles serviceFiles;
+    private final SequencedMap<String, List<Document>> raw = new LinkedHashMap<>();
+    private final SequencedMap<IncludeKey, Mapping> included = new LinkedHashMap<>();
+    private final SequencedMap<String, String> variables = new LinkedHashMap<>();
+    private int files;
+
+    ProjectLoader(TextFileReader texts, Diagnostics findings, ProjectSizeBudget growth, ServiceFiles serviceFiles) {
+        this.growth = growth;
+        this.texts = texts;
+        this.findings = findings;
+        this.serviceFiles = serviceFiles;
+    }
+
+    /// The documents of a file before any conversion. Each file is read only once.
+    List<Document> written(String path, Place asker, KeyPath trail) {
+        List<Document> known = raw.get(path);
+        if (known != null) {
+            return known;
+        }
+        List<Document> read = texts.read(path, asker, trail)
+                .map(text -> YamlDocuments.of(path, text, findings))
+                .orElse(List.of());
+        raw.put(path, read);
+        return read;
+    }
+
+    /// Variables that only the environment files of included projects contain.
+    SequencedMap<String, String> includedVariables() {
+        return variables;
+    }
+
+    /// Reads a project with several files; later files override earlier ones.
+    ///
+    /// @param above the files that include these, outermost first
+    Mapping read(List<String> paths, ReadContext surroundings, Place asker, List<String> above) {
+        Mapping model = Mapping.empty(new Place(paths.getFirst(), 1, 1));
+        for (String path : paths) {
+            if (++files > MOST_FILES) {
+                findings.problem(asker, KeyPath.of("include"), "more than %,d files are included".formatted(MOST_FILES));
+                return model;
+            }
+            Document document = longForm(path, surroundings, asker);
+            Mapping extended = ExtendsResolver.extended(
+                    path,
+                    document,
+                    other -> longForm(other, surroundings.in(ReadContext.above(other)), asker),
+                    findings,
+                    growth);
+            List<String> chain = new ArrayList<>(above);
+            chain.add(path);
+            Mapping whole = including(extended, surroundings, chain);
+            Mapping earlier = document.remainderOf(model, List.of());
+            model = surroundings.follows(DockerRule.MERGING)
+                    ? DockerServices.dropReplacedItems(
+                            over(earlier, serviceFiles.resolved(whole, surroundings)), earlier, whole)
+                    : over(earlier, whole);
+        }
+        if (findings.hasProblems()) {
+            return model;
+        }
+        model = DockerServices.dropNetworkModes(model, surroundings);
+        Tree complete = new Normalization(surroundings, findings).of(Specification.PROJECT, model, KeyPath.of());
+        return complete instanceof Mapping project && !findings.hasProblems()
+                ? DockerServices.fillEmptyVariables(serviceFiles.resolved(project, surroundings), surroundings)
+                : model;
+    }
+
+    private static Mapping over(Mapping earlier, Mapping later) {
+        return TreeOverlay.of(Specification.PROJECT, earlier, later) instanceof Mapping joined ? joined : later;
+    }
+
+    /// Merges all documents of a file, in the long form of each key.
+    private Document longForm(String path, ReadContext surroundings, Place asker) {
+        Mapping all = Mapping.empty(new Place(path, 1, 1));
+        List<List<String>> forgets = new ArrayList<>();
+        for (Document document : written(path, asker, KeyPath.of())) {
+            Tree replaced = DockerServices.dropComments(
+                    new Substitution(surroundings, findings)
+                            .replaced(DockerServices.rewriteNumbers(document.tree(), surroundings), KeyPath.of()),
+                    surroundings);
+            if (!growth.admits(replaced)) {
+                break;
+            }
+            Tree written = new LongFormConverter(surroundings, findings).of(Specification.PROJECT, replaced, KeyPath.of());
+            if (written instanceof Mapping mapping) {
+                all = over(document.remainderOf(all, List.of()), mapping);
+            }
+            forgets.addAll(document.forgets());
+        }
+        return new Document(all, forgets);
+    }
+
+    private Mapping including(Mapping file, ReadContext surroundings, List<String> chain) {
+        Mapping whole = file.without("include");
+        for (Tree include : file.items("include")) {
+            if (include instanceof Mapping mapping) {
+                whole = joined(included(mapping, surroundings, chain), whole);
+            }
+        }
+        return whole;
+    }
+
+    /// A file overrides the values that it includes. If an object is the same in both, it is not merged with
+    /// itself.
+    private static Mapping joined(Mapping included, Mapping file) {
+        Mapping whole = file;
+        for (SpecificationKey key : Specification.PROJECT.keys().values()) {
+            String name = key.name();
+            Mapping others = included.below(name);
+            if (!(key.shape() instanceof KeyShape.Names) || others.entries().isEmpty()) {
+                continue;
+            }
+            Mapping model = file.below(name);
+            SequencedMap<String, Mapping.Entry> different = new LinkedHashMap<>(model.entries());
+            others.entries().forEach((object, entry) -> {
+                if (model.at(object)
+                        .filter(value -> TreeOverlay.saysTheSame(value, entry.value()))
+                        .isPresent()) {
+                    different.remove(object);
+                }
+            });
+            whole = whole.plus(name, TreeOverlay.of(key.shape(), others, new Mapping(model.place(), different)));
+        }
+        return whole;
+    }
+
+    private Mapping included(Mapping include, ReadContext surroundings, List<String> chain) {
+        Place place = include.place();
+        List<String> paths = texts(include.items("path"));
+        KeyPath trail = KeyPath.of("include");
+        if (paths.isEmpty()) {
+            return Mapping.empty(place);
+        }
+        boolean isCircle = chain.contains(paths.getFirst());
+        if (isCircle || chain.size() > DEEPEST) {
+            String message = isCircle ? "files include each other: %s -> %s" : "includes are nested too deep: %s -> %s";
+            findings.problem(place, trail, message.formatted(String.join(" -> ", chain), paths.getFirst()));
+            return Mapping.empty(place);
+        }
+        String directory = include.text("project_directory").orElse(ReadContext.above(paths.getFirst()));
+        List<String> environmentFiles = texts(include.items("env_file"));
+        if (include.at("env_file").isEmpty() && texts.isThere(directory + "/.env")) {
+            environmentFiles = List.of(directory + "/.env");
+        }
+        List<String> existing = environmentFiles.stream()
+                .filter(file -> !file.equals("/dev/null"))
+                .toList();
+        ReadContext inner = texts.with(existing, surroundings.in(directory), place, trail);
+        inner.environment().forEach(variables::putIfAbsent);
+        IncludeKey inclusion = new IncludeKey(paths, inner);
+        Mapping known = included.get(inclusion);
+        if (known != null) {
+            return known;
+        }
+        Mapping read = read(paths, inner, place, chain);
+        included.put(inclusion, read);
+        return read;
+    }
+
+    private static List<String> texts(List<Tree> items) {
+        return items.stream()
+                .filter(Scalar.class::isInstance)
+                .map(item -> ((Scalar) item).text())
+                .toList();
+    }
+}

@@ -1,0 +1,86 @@
+package io.panal.compose.reading;
+
+import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Place;
+import io.panal.compose.tree.Scalar;
+import io.panal.compose.tree.Sequence;
+import io.panal.compose.tree.Tree;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Limits what a project grows to, for a server that reads the files of its users.
+///
+/// A few lines can stand for gigabytes: through aliases, variables, `extends`, `env_file` and ranges of ports. So each
+/// step asks here before it writes something out. The size is in characters; each value and each word adds some.
+final class ProjectSizeBudget {
+    private static final int VALUE = 16;
+    private static final int WORD = 8;
+    private static final int PORT = 8 * VALUE;
+    private static final Pattern RANGE = Pattern.compile("([0-9]{1,5})-0*([0-9]{1,5})");
+
+    private final Diagnostics findings;
+    private final boolean isLimited;
+    private long left;
+
+    /// @param largest [Long#MAX_VALUE] for no limit
+    ProjectSizeBudget(long largest, Diagnostics findings) {
+        this.findings = findings;
+        this.isLimited = largest < Long.MAX_VALUE;
+        this.left = largest;
+    }
+
+    private boolean isOver() {
+        return left < 0;
+    }
+
+    /// Adds a tree to the size, and reports the problem if it is the first that does not fit.
+    boolean admits(Tree tree) {
+        if (isLimited) {
+            add(tree, false);
+        }
+        return !isOver();
+    }
+
+    private void add(Tree tree, boolean isPort) {
+        if (isOver()) {
+            return;
+        }
+        add(VALUE, tree.place());
+        switch (tree) {
+            case Scalar scalar -> add(size(scalar.text()) + (isPort ? PORT * ports(scalar.text()) : 0), tree.place());
+            case Sequence sequence -> sequence.items().forEach(item -> add(item, isPort));
+            case Mapping mapping ->
+                mapping.entries().forEach((key, entry) -> {
+                    add(key.length(), entry.place());
+                    add(entry.value(), isPort || key.equals("ports"));
+                });
+        }
+    }
+
+    void add(long size, Place place) {
+        if (!isOver()) {
+            left -= size;
+            if (isOver()) {
+                findings.problem(
+                        place,
+                        KeyPath.of(),
+                        "the file is too large for the page once its aliases, variables, `extends` and ranges of"
+                                + " ports are written out: use `panal stack deploy`");
+            }
+        }
+    }
+
+    /// A command is split into its words later.
+    private static long size(String text) {
+        return text.length()
+                + WORD * text.chars().filter(Character::isWhitespace).count();
+    }
+
+    private static long ports(String text) {
+        long most = 0;
+        for (Matcher range = RANGE.matcher(text); range.find(); ) {
+            most = Math.max(most, Long.parseLong(range.group(2)) - Long.parseLong(range.group(1)));
+        }
+        return most;
+    }
+}

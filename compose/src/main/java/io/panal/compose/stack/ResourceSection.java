@@ -1,0 +1,98 @@
+package io.panal.compose.stack;
+
+import io.panal.compose.specification.Units;
+import io.panal.core.model.TaskSpec.GenericResource;
+import io.panal.core.model.TaskSpec.Limit;
+import io.panal.core.model.TaskSpec.ResourceRequirements;
+import io.panal.core.model.TaskSpec.Resources;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/// Resource limits and reservations of a service, from `deploy.resources` or from older keys such as `mem_limit`.
+final class ResourceSection {
+    private static final long USUAL_CPU_PERIOD = 100_000;
+    private static final long NANO = 1_000_000_000;
+
+    private final ProjectPart service;
+    private final ProjectPart limits;
+    private final ProjectPart reservations;
+
+    private ResourceSection(ProjectPart service) {
+        this.service = service;
+        ProjectPart resources = service.part("deploy").part("resources");
+        limits = resources.part("limits");
+        reservations = resources.part("reservations");
+    }
+
+    static ResourceRequirements plan(ProjectPart service) {
+        var amounts = new ResourceSection(service);
+        Limit limit = amounts.limit();
+        Resources kept = amounts.kept();
+        return new ResourceRequirements(
+                Optional.of(limit).filter(limits -> !limits.equals(new Limit(0, 0, 0))),
+                Optional.of(kept).filter(reserved -> !reserved.equals(new Resources(0, 0, List.of()))),
+                amounts.swapBeside(limit.memoryBytes()),
+                service.number("mem_swappiness"));
+    }
+
+    private Limit limit() {
+        long cpus = either(limits, "cpus", "cpus", ProjectPart::cpus)
+                .or(this::quota)
+                .orElse(0L);
+        long memory = either(limits, "memory", "mem_limit", ProjectPart::size).orElse(0L);
+        long processes =
+                either(limits, "pids", "pids_limit", ProjectPart::number).orElse(0L);
+        return new Limit(cpus, memory, Math.max(0, processes));
+    }
+
+    /// `cpu_quota` microseconds of each `cpu_period`.
+    private Optional<Long> quota() {
+        long period = service.number("cpu_period").filter(micros -> micros > 0).orElse(USUAL_CPU_PERIOD);
+        return service.number("cpu_quota")
+                .filter(quota -> quota > 0)
+                .map(quota -> BigInteger.valueOf(quota)
+                        .multiply(BigInteger.valueOf(NANO))
+                        .divide(BigInteger.valueOf(period))
+                        .longValue());
+    }
+
+    private Resources kept() {
+        List<GenericResource> things = reservations.parts("generic_resources").stream()
+                .map(part -> part.part("discrete_resource_spec"))
+                .map(part -> new GenericResource.Discrete(
+                        part.text("kind").orElse(""), part.number("value").orElse(0L)))
+                .map(thing -> new GenericResource(Optional.empty(), Optional.of(thing)))
+                .toList();
+        return new Resources(
+                reservations.cpus("cpus").orElse(0L),
+                either(reservations, "memory", "mem_reservation", ProjectPart::size)
+                        .orElse(0L),
+                things);
+    }
+
+    /// Compose counts memory and swap together; a service counts swap alone.
+    private Optional<Long> swapBeside(long memory) {
+        Optional<Long> together = service.read("memswap_limit", "a size such as 1g, or -1", Units::bytes);
+        return together.filter(bytes -> bytes != 0).map(bytes -> {
+            if (bytes > 0 && (memory == 0 || bytes < memory)) {
+                service.refuse(
+                        "memswap_limit",
+                        "it limits memory and swap together: set `mem_limit` too, to the same value or less");
+            }
+            return bytes < 0 ? bytes : Math.max(0, bytes - memory);
+        });
+    }
+
+    /// The value of either of two keys that mean the same.
+    private <T> Optional<T> either(
+            ProjectPart newer, String key, String older, BiFunction<ProjectPart, String, Optional<T>> reading) {
+        Optional<T> said = reading.apply(newer, key);
+        Optional<T> alsoSaid = reading.apply(service, older);
+        if (said.isPresent() && alsoSaid.isPresent() && !said.equals(alsoSaid)) {
+            service.refuse(older, "it differs from `%s.%s`: remove one of them".formatted(newer.path(), key));
+        }
+        return said.or(() -> alsoSaid);
+    }
+}

@@ -1,0 +1,67 @@
+package io.panal.compose.stack;
+
+import io.panal.compose.specification.Units;
+import io.panal.core.model.ContainerSpec.Mount;
+import io.panal.core.model.ContainerSpec.Mount.TmpfsOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Tmpfs mounts: from `volumes`, and from `tmpfs` with texts such as `/run:size=64m,mode=1777`.
+final class TmpfsMounts {
+    private static final TmpfsOptions NO_OPTIONS = new TmpfsOptions(0, 0, List.of());
+
+    private TmpfsMounts() {}
+
+    static Mount ofVolume(ProjectPart part) {
+        ProjectPart tmpfs = part.part("tmpfs");
+        var options = new TmpfsOptions(
+                tmpfs.size("size").orElse(0L), tmpfs.mode("mode").orElse(0), List.of());
+        return mount(part.text("target").orElse(""), part.says("read_only"), options);
+    }
+
+    /// The mounts of the key `tmpfs`.
+    static List<Mount> plan(ProjectPart service) {
+        return service.texts("tmpfs").stream().map(text -> mount(text, service)).toList();
+    }
+
+    private static Mount mount(String text, ProjectPart service) {
+        int colon = text.indexOf(':');
+        long size = 0;
+        int mode = 0;
+        boolean readOnly = false;
+        List<List<String>> others = new ArrayList<>();
+        for (String option :
+                colon < 0 ? new String[0] : text.substring(colon + 1).split(",", -1)) {
+            String[] pair = option.split("=", 2);
+            switch (pair[0]) {
+                case "", "rw" -> {}
+                case "ro" -> readOnly = true;
+                case "size" -> size = Units.bytes(pair[pair.length - 1]).orElseGet(() -> wrong(service, option));
+                case "mode" ->
+                    mode = ProjectPart.octal(pair[pair.length - 1]).orElseGet(() -> (int) wrong(service, option));
+                default -> others.add(List.of(pair));
+            }
+        }
+        String target = colon < 0 ? text : text.substring(0, colon);
+        return mount(target, readOnly, new TmpfsOptions(size, mode, others));
+    }
+
+    private static long wrong(ProjectPart service, String option) {
+        service.refuse("tmpfs", "\"%s\" has no valid value: write it like /run:size=64m,mode=1777".formatted(option));
+        return 0;
+    }
+
+    private static Mount mount(String target, boolean readOnly, TmpfsOptions options) {
+        return new Mount(
+                "tmpfs",
+                "",
+                target,
+                readOnly,
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(options).filter(tmpfsOptions -> !tmpfsOptions.equals(NO_OPTIONS)),
+                Optional.empty());
+    }
+}

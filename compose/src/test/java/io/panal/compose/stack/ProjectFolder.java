@@ -1,0 +1,71 @@
+package io.panal.compose.stack;
+
+import io.panal.compose.reading.FileSource;
+import io.panal.compose.reading.Projects;
+import io.panal.compose.reading.ReadResult;
+import io.panal.compose.reading.Request;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Plans stacks from a folder, which has the path `/project` in plans.
+///
+/// @param changed texts that replace those of files, by name
+record ProjectFolder(Path path, Map<String, String> changed, Map<String, String> environment)
+        implements FileSource, ClientHost {
+    private static final String CALLED = "/project";
+
+    /// The file gives the name of the stack.
+    Planning plan(String file) {
+        return plan(
+                new Request(CALLED, List.of(file), List.of(), List.of(), Optional.empty(), new TreeMap<>(environment)));
+    }
+
+    Planning plan(String name, String... files) {
+        return plan(new Request(
+                CALLED, List.of(files), List.of(), List.of(), Optional.of(name), new TreeMap<>(environment)));
+    }
+
+    private Planning plan(Request request) {
+        return switch (Projects.read(request, this)) {
+            case ReadResult.Refused refused -> new Planning.Refused(refused.problems());
+            case ReadResult.Read read -> Stacks.plan(read.project(), this, this, read.environment());
+        };
+    }
+
+    @Override
+    public boolean exists(String asked) {
+        return true;
+    }
+
+    @Override
+    public Files files(String asked, int atMostBytes) {
+        return new Files.NotCopyable("it is not read");
+    }
+
+    @Override
+    public Sharing sharing(String asked) {
+        return new Sharing.NotChecked();
+    }
+
+    @Override
+    public Result read(String asked, int atMostBytes) {
+        String name = asked.startsWith(CALLED + "/") ? asked.substring(CALLED.length() + 1) : asked;
+        String text = changed.get(name);
+        if (text != null) {
+            return new Result.Content(text.getBytes(StandardCharsets.UTF_8));
+        }
+        Path file = path.resolve(name);
+        try {
+            return java.nio.file.Files.isRegularFile(file)
+                    ? new Result.Content(java.nio.file.Files.readAllBytes(file))
+                    : new Result.Missing();
+        } catch (IOException failed) {
+            return new Result.Unreadable(failed.toString());
+        }
+    }
+}

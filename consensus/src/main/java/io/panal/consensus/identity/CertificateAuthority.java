@@ -1,0 +1,245 @@
+package io.panal.consensus.identity;
+
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.ExtensionsGenerator;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
+
+/// The swarm's certificate authority: signs nodes' certificates.
+///
+/// Subject names, validity and the back-dating by an hour are swarmkit's.
+public final class CertificateAuthority {
+    /// Default validity of a node's certificate.
+    public static final Duration NODE_VALIDITY = Duration.ofDays(90);
+
+    private static final Duration ROOT_VALIDITY = Duration.ofDays(20L * 365);
+    private static final int SERIAL_BITS = 159;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final X509Certificate certificate;
+    private final PrivateKey key;
+    private final List<X509Certificate> endorsements;
+
+    private CertificateAuthority(X509Certificate certificate, PrivateKey key, List<X509Certificate> endorsements) {
+        this.certificate = certificate;
+        this.key = key;
+        this.endorsements = List.copyOf(endorsements);
+    }
+
+    /// Creates a self-signed root with a new key.
+    public static CertificateAuthority create(Instant now) {
+        KeyPair pair = SigningRequest.newKey();
+        // A PrintableString, as cfssl writes when it signs this root: Go compares names byte by byte.
+        var name = X500Name.getInstance(new X500Principal("CN=swarm-ca").getEncoded());
+        try {
+            var builder = builder(name, name, pair.getPublic(), now, ROOT_VALIDITY);
+            addAuthoritysExtensions(builder, new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
+            return new CertificateAuthority(signed(builder, pair.getPrivate()), pair.getPrivate(), List.of());
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalStateException("a new root cannot be made", e);
+        }
+    }
+
+    private static void addAuthoritysExtensions(X509v3CertificateBuilder builder, SubjectKeyIdentifier key)
+            throws IOException {
+        builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(1));
+        builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+        builder.addExtension(Extension.subjectKeyIdentifier, false, key);
+    }
+
+    /// Programs compute this id in different ways, and a node finds a certificate's root by it.
+    private static SubjectKeyIdentifier keyId(X509Certificate root) throws IOException, GeneralSecurityException {
+        byte[] keyId = root.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+        return keyId == null
+                ? new JcaX509ExtensionUtils().createSubjectKeyIdentifier(root.getPublicKey())
+                : SubjectKeyIdentifier.getInstance(JcaX509ExtensionUtils.parseExtensionValue(keyId));
+    }
+
+    /// Signs another root, so that nodes that trust only this one accept certificates of the other.
+    public X509Certificate endorse(X509Certificate next, Instant now) {
+        try {
+            var builder = builder(
+                    name(certificate),
+                    name(next),
+                    next.getPublicKey(),
+                    now,
+                    bounded(now, Duration.between(now, next.getNotAfter().toInstant())));
+            addAuthoritysExtensions(builder, keyId(next));
+            builder.addExtension(
+                    Extension.authorityKeyIdentifier,
+                    false,
+                    new AuthorityKeyIdentifier(keyId(certificate).getKeyIdentifier()));
+            return signed(builder, key);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalStateException("the swarm's root cannot sign the next one", e);
+        }
+    }
+
+    /// Writes the request with which an external CA signs this root.
+    String endorsementRequest() throws IOException {
+        var extensions = new ExtensionsGenerator();
+        extensions.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+        try {
+            var request = new JcaPKCS10CertificationRequestBuilder(name(certificate), certificate.getPublicKey())
+                    .addAttribute(PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, extensions.generate())
+                    .build(new JcaContentSignerBuilder(Credentials.signatureOf(key.getAlgorithm())).build(key));
+            return Pem.text("CERTIFICATE REQUEST", request.getEncoded());
+        } catch (OperatorCreationException e) {
+            throw new IllegalStateException("the next root cannot sign", e);
+        }
+    }
+
+    /// The same root with additional certificates, which its nodes send after their own.
+    public CertificateAuthority endorsedBy(List<X509Certificate> others) {
+        return new CertificateAuthority(certificate, key, others);
+    }
+
+    /// Returns what a node must send: its certificate, and those that lead to the root that other nodes trust.
+    public List<X509Certificate> chain(X509Certificate issued) {
+        return Stream.concat(Stream.of(issued), endorsements.stream()).toList();
+    }
+
+    private static X500Name name(X509Certificate certificate) {
+        return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
+    }
+
+    /// Reads a root from the results of [#certificateText] and [#keyText].
+    ///
+    /// @throws IOException if they are unreadable or do not belong together
+    public static CertificateAuthority read(String certificateText, String keyText) throws IOException {
+        List<X509Certificate> certificates = Pem.certificates(certificateText);
+        if (certificates.isEmpty()) {
+            throw new IOException("no CERTIFICATE block");
+        }
+        var authority = new CertificateAuthority(certificates.getFirst(), Pem.key(keyText), List.of());
+        if (!new Credentials(authority.key, List.of(authority.certificate), List.of()).keyFits()) {
+            throw new IOException("the key does not belong to the certificate");
+        }
+        return authority;
+    }
+
+    public X509Certificate certificate() {
+        return certificate;
+    }
+
+    public String certificateText() {
+        return Pem.text(List.of(certificate));
+    }
+
+    /// The private key in PKCS#8; store it only in the encrypted log.
+    public String keyText() {
+        return Pem.text(key);
+    }
+
+    /// Issues a node's certificate.
+    ///
+    /// @param validity the validity from now; limited by the root's own validity
+    public X509Certificate issue(SigningRequest request, NodeName name, Instant now, Duration validity) {
+        var subject = new X500NameBuilder(BCStyle.INSTANCE)
+                .addRDN(BCStyle.O, name.clusterId())
+                .addRDN(BCStyle.OU, name.role().unit())
+                .addRDN(BCStyle.CN, name.nodeId())
+                .build();
+        var issuer = name(certificate);
+        try {
+            var builder = builder(issuer, subject, request.publicKey(), now, bounded(now, validity));
+            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+            builder.addExtension(
+                    Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyEncipherment));
+            builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {
+                KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
+            }));
+            builder.addExtension(Extension.subjectAlternativeName, false, alternativeNames(name));
+            builder.addExtension(
+                    Extension.authorityKeyIdentifier,
+                    false,
+                    new AuthorityKeyIdentifier(keyId(certificate).getKeyIdentifier()));
+            return signed(builder, key);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalStateException("the swarm's root cannot sign for " + name, e);
+        }
+    }
+
+    /// Signs a statement, for [Credentials#isSignedByRoot].
+    ///
+    /// @param statement text that begins with its subject, so that it cannot be mistaken for a certificate
+    public byte[] sign(String statement) {
+        try {
+            Signature signature = Signature.getInstance(Credentials.signatureOf(key.getAlgorithm()));
+            signature.initSign(key);
+            signature.update(statement.getBytes(StandardCharsets.UTF_8));
+            return signature.sign();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("the swarm's root cannot sign", e);
+        }
+    }
+
+    /// Checks a result of [#sign].
+    public boolean hasSigned(String statement, byte[] signed) {
+        return Credentials.isSigned(certificate.getPublicKey(), statement, signed);
+    }
+
+    private Duration bounded(Instant now, Duration validity) {
+        Duration left = Duration.between(now, certificate.getNotAfter().toInstant());
+        return validity.compareTo(left) < 0 ? validity : left;
+    }
+
+    private static GeneralNames alternativeNames(NodeName name) {
+        return new GeneralNames(new GeneralName[] {
+            new GeneralName(GeneralName.dNSName, name.role().unit()),
+            new GeneralName(GeneralName.dNSName, name.nodeId())
+        });
+    }
+
+    private static X509v3CertificateBuilder builder(
+            X500Name issuer, X500Name subject, PublicKey key, Instant now, Duration validity) {
+        var serial = new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);
+        Date notBefore = Date.from(now.minus(Credentials.CLOCK_SKEW));
+        return new JcaX509v3CertificateBuilder(issuer, serial, notBefore, Date.from(now.plus(validity)), subject, key);
+    }
+
+    private static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey key)
+            throws GeneralSecurityException {
+        String algorithm = Credentials.signatureOf(key.getAlgorithm());
+        try {
+            var signer = new JcaContentSignerBuilder(algorithm).build(key);
+            return new JcaX509CertificateConverter().getCertificate(builder.build(signer));
+        } catch (OperatorCreationException e) {
+            throw new GeneralSecurityException(e);
+        }
+    }
+}

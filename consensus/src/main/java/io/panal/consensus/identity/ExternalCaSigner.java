@@ -1,0 +1,169 @@
+package io.panal.consensus.identity;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// A root whose certificates are signed by cfssl servers.
+///
+/// Asks the servers in turn until one returns exactly what was requested; otherwise throws with the reason of each.
+public final class ExternalCaSigner {
+    private static final System.Logger LOG = System.getLogger(ExternalCaSigner.class.getName());
+    /// For all servers together; a node waits 10 s for its manager.
+    private static final Duration LIMIT = Duration.ofSeconds(8);
+    /// [Credentials#renewAt] does not count the first hour.
+    private static final Duration LEAST_VALIDITY = Credentials.CLOCK_SKEW.multipliedBy(2);
+    /// RFC 5280, GeneralName.
+    private static final int DNS_NAME = 2;
+
+    private final X509Certificate root;
+    private final List<X509Certificate> endorsements;
+    private final List<String> urls;
+    private final CfsslClient client;
+
+    /// @param endorsements certificates that nodes send after their own during a rotation
+    /// @param caller the manager that asks; empty if it has no certificate yet
+    public ExternalCaSigner(
+            X509Certificate root, List<X509Certificate> endorsements, List<String> urls, Optional<Identity> caller) {
+        this.root = root;
+        this.endorsements = List.copyOf(endorsements);
+        this.urls = List.copyOf(urls);
+        client = new CfsslClient(root, caller);
+    }
+
+    /// Returns the chain that a node must send, beginning with its new certificate.
+    ///
+    /// @param request PEM of the node's request for `key`
+    public List<X509Certificate> issue(String request, PublicKey key, NodeName name) throws IOException {
+        List<String> hosts = List.of(name.role().unit(), name.nodeId());
+        var names = List.of(Map.of("O", name.clusterId(), "OU", name.role().unit()));
+        Map<String, Object> subject = Map.of("CN", name.nodeId(), "names", names);
+        X509Certificate issued =
+                signed(Map.of("certificate_request", request, "subject", subject, "hosts", hosts), key, response -> {
+                    checkNames(response, name, hosts);
+                    checkUse(response);
+                });
+        return Stream.concat(Stream.of(issued), endorsements.stream()).toList();
+    }
+
+    /// Creates a key and has it signed.
+    public Credentials credentials(NodeName name, List<X509Certificate> trusted) throws IOException {
+        KeyPair key = SigningRequest.newKey();
+        List<X509Certificate> chain = issue(SigningRequest.text(key), key.getPublic(), name);
+        if (!new TrustedRoots(trusted).signed(chain)) {
+            throw new IOException("nodes that trust the present root would not accept the external CA's certificates");
+        }
+        return new Credentials(key.getPrivate(), chain, trusted);
+    }
+
+    /// Has the next root signed, with the signing profile `CA` as in swarmkit.
+    public X509Certificate endorse(CertificateAuthority next) throws IOException {
+        X509Certificate trial = next.issue(
+                new SigningRequest(SigningRequest.newKey().getPublic()),
+                new NodeName("trial", NodeRole.WORKER, "trial"),
+                Instant.now(),
+                LEAST_VALIDITY);
+        return signed(
+                Map.of("certificate_request", next.endorsementRequest(), "profile", "CA"),
+                next.certificate().getPublicKey(),
+                response -> require(
+                        new TrustedRoots(List.of(root)).signed(List.of(trial, response)),
+                        "is not a CA's with the next root's name"));
+    }
+
+    private interface CertificateValidator {
+        void of(X509Certificate response) throws CertificateException;
+    }
+
+    private X509Certificate signed(Map<String, Object> request, PublicKey key, CertificateValidator check) throws IOException {
+        long end = System.nanoTime() + LIMIT.toNanos();
+        var failures = new ArrayList<String>();
+        for (String url : urls) {
+            Duration share = Duration.ofNanos(end - System.nanoTime()).dividedBy(urls.size() - failures.size());
+            try {
+                X509Certificate response = client.sign(url, request, share);
+                checkOrigin(response, key);
+                check.of(response);
+                return response;
+            } catch (InterruptedIOException interrupted) {
+                throw interrupted;
+            } catch (IOException | CertificateException failed) {
+                LOG.log(WARNING, () -> "external CA failed url=%s reason=%s".formatted(url, failed.getMessage()));
+                failures.add(url + ": " + failed.getMessage());
+            }
+        }
+        throw new IOException("no external CA signed the certificate: " + String.join("; ", failures));
+    }
+
+    private void checkOrigin(X509Certificate response, PublicKey key) throws CertificateException {
+        require(Arrays.equals(response.getPublicKey().getEncoded(), key.getEncoded()), "is for another key");
+        try {
+            response.verify(root.getPublicKey());
+        } catch (GeneralSecurityException e) {
+            throw new CertificateException("the certificate that it returned is not signed by the expected root", e);
+        }
+        Instant from = response.getNotBefore().toInstant();
+        Instant until = response.getNotAfter().toInstant();
+        Duration life = Duration.between(from, until);
+        Instant now = Instant.now();
+        // After half of its time, a node would ask for the next certificate at once, again and again.
+        require(
+                life.compareTo(LEAST_VALIDITY) >= 0
+                        && !now.isBefore(from)
+                        && now.isBefore(from.plus(life.dividedBy(2))),
+                "is valid from %s until %s: check the clocks, and set an expiry of at least 2h".formatted(from, until));
+    }
+
+    /// A server may copy names from the request, which a node could use to pose as another host.
+    private static void checkNames(X509Certificate response, NodeName name, List<String> hosts)
+            throws CertificateException {
+        List<String> parts =
+                Arrays.asList(response.getSubjectX500Principal().getName().split(",", -1));
+        Set<String> expected = Set.of("CN=" + name.nodeId(), "OU=" + name.role().unit(), "O=" + name.clusterId());
+        require(Set.copyOf(parts).equals(expected), "has another subject than " + name);
+        Collection<List<?>> others = response.getSubjectAlternativeNames();
+        require(
+                others == null
+                        || others.stream()
+                                .allMatch(other -> other.getFirst().equals(DNS_NAME)
+                                        && hosts.contains(String.valueOf(other.get(1)))),
+                "names other hosts");
+    }
+
+    private void checkUse(X509Certificate response) throws CertificateException {
+        require(response.getBasicConstraints() < 0, "would make the node a CA");
+        var trusted = new TrustedRoots(List.of(root));
+        X509Certificate[] chain = {response};
+        try {
+            trusted.checkClient(chain, "UNKNOWN");
+            trusted.checkServer(chain, "UNKNOWN");
+        } catch (CertificateException e) {
+            throw new CertificateException(
+                    "the certificate that it returned does not work between nodes (%s); it needs the usages signing, server auth and client auth"
+                            .formatted(e.getMessage()),
+                    e);
+        }
+    }
+
+    private static void require(boolean holds, String otherwise) throws CertificateException {
+        if (!holds) {
+            throw new CertificateException("the certificate that it returned " + otherwise);
+        }
+    }
+}

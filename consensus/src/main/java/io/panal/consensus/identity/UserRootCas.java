@@ -1,0 +1,75 @@
+package io.panal.consensus.identity;
+
+import io.panal.core.api.ApiRefusal;
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.util.List;
+import java.util.Optional;
+
+/// Reads the root that a user gives to a swarm; each method throws [ApiRefusal] if nodes could not use it.
+public final class UserRootCas {
+    private static final int LEAST_RSA_BITS = 2048;
+    private static final int LEAST_CURVE_BITS = 256;
+
+    private UserRootCas() {}
+
+    /// @return empty without a key, which only an external CA has then
+    public static Optional<CertificateAuthority> authority(String certificate, String key) {
+        if (key.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            for (X509Certificate root :
+                    Pem.certificates(certificate).stream().limit(1).toList()) {
+                check(root);
+                checkStrength(root.getPublicKey());
+            }
+            return Optional.of(CertificateAuthority.read(certificate, key));
+        } catch (IOException unreadable) {
+            throw ApiRefusal.invalid("the given CA certificate and key cannot be used: " + unreadable.getMessage());
+        }
+    }
+
+    /// Reads a root certificate that comes without its key.
+    public static X509Certificate certificate(String certificate) {
+        try {
+            List<X509Certificate> found = Pem.certificates(certificate);
+            if (found.size() != 1) {
+                throw ApiRefusal.invalid("give exactly one CA certificate, not " + found.size());
+            }
+            check(found.getFirst());
+            return found.getFirst();
+        } catch (IOException unreadable) {
+            throw ApiRefusal.invalid("the given CA certificate cannot be used: " + unreadable.getMessage());
+        }
+    }
+
+    private static void check(X509Certificate root) {
+        if (root.getBasicConstraints() < 0) {
+            throw ApiRefusal.invalid("the given certificate is not a CA certificate");
+        }
+        try {
+            root.checkValidity();
+        } catch (CertificateException _) {
+            throw ApiRefusal.invalid("the given CA certificate has expired or is not valid yet");
+        }
+    }
+
+    /// The limits are swarmkit's.
+    private static void checkStrength(PublicKey key) {
+        boolean isStrong = switch (key) {
+            case RSAPublicKey rsa -> rsa.getModulus().bitLength() >= LEAST_RSA_BITS;
+            case ECPublicKey curve -> curve.getParams().getOrder().bitLength() >= LEAST_CURVE_BITS;
+            default -> false;
+        };
+        if (!isStrong) {
+            throw ApiRefusal.invalid(
+                    "the given CA has a weak or unsupported key: use RSA with at least 2048 bits, or ECDSA with at least 256");
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.panal.consensus.log;
+
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.apache.ratis.util.ExitUtils;
+
+/// Prevents what Ratis does to the whole process by default.
+final class RatisProcessDefaults {
+    private static final System.Logger LOG = System.getLogger(RatisProcessDefaults.class.getName());
+    // Kept in a field, because the logging system drops loggers without references.
+    private static final Logger QUIET = Logger.getLogger("org.apache.ratis");
+
+    static {
+        QUIET.setLevel(Level.SEVERE);
+        keepExitsToTheEngine();
+    }
+
+    private RatisProcessDefaults() {}
+
+    /// Loads this class, which applies the defaults once for the process.
+    static void use() {}
+
+    // Ratis would end the process after an uncaught exception in any thread, even one that is not its own.
+    private static void keepExitsToTheEngine() {
+        Thread.UncaughtExceptionHandler others = Thread.getDefaultUncaughtExceptionHandler();
+        ExitUtils.disableSystemExit();
+        Thread.setDefaultUncaughtExceptionHandler((thread, problem) -> {
+            if (others != null) {
+                others.uncaughtException(thread, problem);
+            } else {
+                LOG.log(System.Logger.Level.ERROR, "thread ended name=" + thread.getName(), problem);
+            }
+        });
+    }
+}

@@ -1,0 +1,358 @@
+package io.panal.consensus.log;
+
+import static java.lang.System.Logger.Level.INFO;
+
+import io.panal.kernel.system.FileTrees;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/// Our state as a state machine of Ratis: encrypts entries before they are appended, decrypts them before they are
+/// applied, and stops the member after a failure.
+final class RatisStateMachine extends BaseStateMachine {
+    static final byte[] ENTRY = {'e'};
+
+    private static final System.Logger LOG = System.getLogger(RatisStateMachine.class.getName());
+
+    private final ReplicatedState state;
+    private final KeyRing keys;
+    private final MemberEvents events;
+    private final Supplier<Retention> retention;
+    private final SnapshotStorage storage = new SnapshotStorage();
+    /// Keys that may be needed for the next snapshot, which can replace the entries that contain them.
+    private volatile Optional<DataKeys> ahead = Optional.empty();
+
+    /// Held while the state and the index of its last entry do not agree.
+    private final Object applying = new Object();
+    /// Where Ratis receives snapshots.
+    private volatile Optional<Path> received = Optional.empty();
+
+    /// Index of the newest snapshot; 0 if there is none.
+    private long snapshotIndex;
+
+    /// The snapshot that another thread is writing, or has written.
+    private final AtomicReference<Optional<SnapshotDraft>> draft = new AtomicReference<>(Optional.empty());
+
+    /// Keeps as many snapshots as the cluster's present settings say.
+    private final class SnapshotStorage extends SimpleStateMachineStorage {
+        /// Whether there is certainly no snapshot: none was found at the start, and none has been written
+        /// since.
+        private volatile boolean isEmpty;
+        /// A snapshot that has replaced a damaged one at the same index; Ratis would keep the former digest.
+        private volatile Optional<SingleFileSnapshotInfo> rewritten = Optional.empty();
+
+        // While there is none, Ratis would search the directory for each message.
+        @Override
+        public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
+            SingleFileSnapshotInfo latest = isEmpty ? null : super.getLatestSnapshot();
+            return rewritten
+                    .filter(again -> latest != null && again.getIndex() == latest.getIndex())
+                    .orElse(latest);
+        }
+
+        @Override
+        public void cleanupOldSnapshots(SnapshotRetentionPolicy fixed) throws IOException {
+            int kept = (int) Math.min(Integer.MAX_VALUE, 1 + retention.get().oldSnapshots());
+            super.cleanupOldSnapshots(new SnapshotRetentionPolicy() {
+                @Override
+                public int getNumSnapshotsRetained() {
+                    return kept;
+                }
+            });
+        }
+    }
+
+    RatisStateMachine(ReplicatedState state, KeyRing keys, MemberEvents events, Supplier<Retention> retention) {
+        this.state = state;
+        this.keys = keys;
+        this.events = events;
+        this.retention = retention;
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage place) throws IOException {
+        super.initialize(server, group, place);
+        storage.init(place);
+        SnapshotDraft.deleteAll(place.getStorageDir().getStateMachineDir().toPath());
+        received = Optional.of(place.getStorageDir().getTmpDir().toPath());
+        deletePartialSnapshots();
+        getLifeCycle().startAndTransition(this::load);
+    }
+
+    MemberEvents events() {
+        return events;
+    }
+
+    /// Deletes what has arrived of snapshots that failed. Ratis 3.3.0 keeps each attempt.
+    void deletePartialSnapshots() {
+        try {
+            if (received.isPresent()) {
+                FileTrees.delete(received.get());
+            }
+        } catch (IOException failed) {
+            LOG.log(INFO, () -> "could not delete an incomplete snapshot; the next attempt does it reason=" + failed);
+        }
+    }
+
+    // Ratis requires the state PAUSED before it loads an installed snapshot; the base class does nothing here.
+    @Override
+    public void pause() {
+        // Ratis now stores the leader's snapshot, and must see it before it answers a request for a vote.
+        storage.isEmpty = false;
+        try {
+            RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
+            TermIndex last = getLastAppliedTermIndex();
+            ahead = Optional.of(KeyStep.toldIn(log, last == null ? 0 : last.getIndex() + 1, keys.keys()));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read entries that a snapshot replaces", e);
+        }
+        getLifeCycle().transition(LifeCycle.State.PAUSING);
+        getLifeCycle().transition(LifeCycle.State.PAUSED);
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        try {
+            synchronized (applying) {
+                getLifeCycle().startAndTransition(this::load);
+            }
+        } catch (IOException | RuntimeException e) {
+            events.broken("cannot load the leader's snapshot: " + e.getMessage());
+            throw e;
+        }
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+        return storage;
+    }
+
+    private void load() throws IOException {
+        SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
+        storage.isEmpty = snapshot == null;
+        snapshotIndex = snapshot == null ? 0 : snapshot.getIndex();
+        if (snapshot == null) {
+            return;
+        }
+        Path file = snapshot.getFile().getPath();
+        try (var in = decrypted(file)) {
+            learnKeys(in, snapshot.getIndex());
+            state.restore(in, snapshot.getIndex());
+        } catch (IOException | RuntimeException e) {
+            // An intact snapshot can fail too, as when a later release has written it.
+            verify(file);
+            throw e;
+        }
+        ahead = Optional.empty();
+        setLastAppliedTermIndex(snapshot.getTermIndex());
+    }
+
+    private InputStream decrypted(Path file) throws IOException {
+        return new BufferedInputStream(new SealedInput(
+                ahead.orElseGet(keys::keys),
+                new BufferedInputStream(new FileInputStream(file.toFile())),
+                events::loading));
+    }
+
+    private void verify(Path snapshot) throws DamagedLogException {
+        try (var in = decrypted(snapshot)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException | RuntimeException unreadable) {
+            var damaged = new DamagedLogException(snapshot, "it is incomplete, or its checksum is wrong");
+            damaged.initCause(unreadable);
+            throw damaged;
+        }
+    }
+
+    // A member that receives a snapshot misses the entries with keys.
+    private void learnKeys(InputStream in, long index) throws IOException {
+        var data = new DataInputStream(in);
+        DataKeys told = DataKeys.decode(data.readNBytes(data.readInt()));
+        keys.change(known -> known.and(told));
+        events.keyKnown(index);
+    }
+
+    @Override
+    public long takeSnapshot() throws IOException {
+        TermIndex last = getLastAppliedTermIndex();
+        if (last == null || last.getIndex() < 0) {
+            return -1;
+        }
+        // If the next snapshot is due already, entries come faster than snapshots, and must wait for this one.
+        long outdated =
+                Math.max(snapshotIndex, last.getIndex() - retention.get().snapshotEntries());
+        Optional<SnapshotDraft> written =
+                draft.getAndSet(Optional.empty()).filter(snapshot -> snapshot.isUsable(outdated, keys.keys()));
+        try (SnapshotDraft next = written.isPresent() ? written.get() : drafted(last)) {
+            if (written.isEmpty()) {
+                next.write();
+            }
+            storage.isEmpty = false;
+            SingleFileSnapshotInfo snapshot = next.publish();
+            storage.updateLatestSnapshot(snapshot);
+            snapshotIndex = snapshot.getIndex();
+            return snapshotIndex;
+        }
+    }
+
+    /// Begins the snapshot that [#takeSnapshot] publishes next.
+    SnapshotDraft beginSnapshot() throws IOException {
+        synchronized (applying) {
+            SnapshotDraft next = drafted(getLastAppliedTermIndex());
+            draft.set(Optional.of(next));
+            return next;
+        }
+    }
+
+    /// Puts a written draft in the place of the newest snapshot, if both have the same index. Ratis takes no
+    /// snapshot then.
+    void rewriteIfUnchanged(SnapshotDraft written) throws IOException {
+        SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
+        if (latest != null && latest.getIndex() == written.index()) {
+            draft.set(Optional.empty());
+            storage.rewritten = Optional.of(written.publish());
+        }
+    }
+
+    private SnapshotDraft drafted(TermIndex last) throws IOException {
+        return new SnapshotDraft(
+                last,
+                state.frozen(),
+                keys.keys(),
+                storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath());
+    }
+
+    @Override
+    public void close() throws IOException {
+        Optional<SnapshotDraft> open = draft.getAndSet(Optional.empty());
+        if (open.isPresent()) {
+            open.get().close();
+        }
+        super.close();
+    }
+
+    @Override
+    public TransactionContext startTransaction(RaftClientRequest request) {
+        if (request.getMessage() instanceof Proposal proposal) {
+            proposal.started();
+        }
+        byte[] content = request.getMessage().getContent().toByteArray();
+        return TransactionContext.newBuilder()
+                .setStateMachine(this)
+                .setClientRequest(request)
+                .setServerRole(RaftPeerRole.LEADER)
+                .setLogData(ByteString.copyFrom(keys.keys().seal(content, ENTRY)))
+                .setStateMachineContext(content)
+                .build();
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        try {
+            byte[] content = transaction.getStateMachineContext() instanceof byte[] known
+                    ? known
+                    : keys.keys()
+                            .open(entry.getStateMachineLogEntry().getLogData().toByteArray(), ENTRY);
+            Message response;
+            synchronized (applying) {
+                response = apply(entry.getTerm(), entry.getIndex(), ByteBuffer.wrap(content));
+                updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+            }
+            askForSnapshot(entry.getIndex());
+            return CompletableFuture.completedFuture(response);
+        } catch (IOException | RuntimeException | Error e) {
+            // Ratis would treat a failed future as applied; only an exception here stops the member.
+            events.broken("entry " + entry.getIndex() + " cannot be applied: " + e);
+            throw new IllegalStateException("entry " + entry.getIndex() + " cannot be applied", e);
+        }
+    }
+
+    private void askForSnapshot(long index) {
+        if (index - snapshotIndex >= retention.get().snapshotEntries()) {
+            events.snapshotDue();
+        }
+    }
+
+    // An entry that was submitted in an earlier term changes nothing, on any member.
+    private Message apply(long term, long index, ByteBuffer content) throws IOException {
+        if (Proposal.isKeys(content)) {
+            apply(index, Proposal.step(content));
+            return Proposal.APPLIED;
+        }
+        if (!Proposal.isEntry(content)) {
+            return Proposal.APPLIED;
+        }
+        if (Proposal.authoredIn(content) != term) {
+            return Proposal.STALE;
+        }
+        state.apply(term, index, Proposal.payload(content));
+        return Proposal.APPLIED;
+    }
+
+    private void apply(long index, KeyStep step) throws IOException {
+        keys.change(step::applied);
+        switch (step) {
+            case KeyStep.Know _ -> events.keyKnown(index);
+            case KeyStep.Use _ -> {}
+            case KeyStep.Settle _ -> events.keysSettled();
+        }
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        events.leads();
+    }
+
+    @Override
+    public void notifyNotLeader(Collection<TransactionContext> pending) {
+        events.leadsNoMore();
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId self, @Nullable RaftPeerId leader) {
+        events.leaderSeen(Optional.ofNullable(leader).map(id -> Member.nodeOf(id.toString())));
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        events.membersSeen();
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        events.broken("cannot write the log: " + cause);
+    }
+}

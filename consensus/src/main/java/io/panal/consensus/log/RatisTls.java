@@ -1,0 +1,47 @@
+package io.panal.consensus.log;
+
+import io.panal.consensus.identity.Identity;
+import io.panal.kernel.crypto.TlsContexts;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.TrustManager;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2SecurityUtil;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
+
+/// Creates the TLS contexts for both ends of members' connections: TLS 1.3 with HTTP/2, by the JDK alone.
+final class RatisTls {
+    private static final String[] PROTOCOLS = {"TLSv1.3"};
+    private static final ApplicationProtocolConfig HTTP_2 = new ApplicationProtocolConfig(
+            ApplicationProtocolConfig.Protocol.ALPN,
+            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+            List.of("h2"));
+
+    private RatisTls() {}
+
+    /// For a client: accepts only managers of this swarm.
+    static SslContext client(Identity identity) {
+        return context(identity, identity.managersOnly(), true);
+    }
+
+    /// For a server: accepts any node of this swarm, and callers without a certificate.
+    static SslContext server(Identity identity) {
+        return context(identity, identity.anyNode(), false);
+    }
+
+    private static SslContext context(Identity identity, TrustManager trust, boolean isClient) {
+        return new JdkSslContext(
+                TlsContexts.of(Optional.of(identity.keys()), trust),
+                isClient,
+                Http2SecurityUtil.CIPHERS,
+                SupportedCipherSuiteFilter.INSTANCE,
+                HTTP_2,
+                isClient ? ClientAuth.NONE : ClientAuth.OPTIONAL,
+                PROTOCOLS,
+                false);
+    }
+}

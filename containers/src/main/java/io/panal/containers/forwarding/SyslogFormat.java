@@ -1,0 +1,80 @@
+package io.panal.containers.forwarding;
+
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/// Formats lines for syslog: by RFC 3164, by RFC 5424, or in the form of local programs.
+///
+/// @param format empty for local programs, rfc3164, rfc5424 or rfc5424micro
+/// @param facility 0 to 23
+record SyslogFormat(String format, int facility, String host, String tag) {
+    private static final List<String> FORMATS = List.of("", "rfc3164", "rfc5424", "rfc5424micro");
+    private static final List<String> FACILITIES = List.of(
+            "kern", "user", "mail", "daemon", "auth", "syslog", "lpr", "news", "uucp", "cron", "authpriv", "ftp");
+    private static final int FIRST_LOCAL = 16;
+    private static final int ERROR = 3;
+    private static final int INFORMATIONAL = 6;
+    private static final String USUAL_ADDRESS = "unixgram:///dev/log";
+
+    private static final DateTimeFormatter STAMP =
+            DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ROOT).withZone(ZoneId.systemDefault());
+    private static final DateTimeFormatter SECONDS =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX").withZone(ZoneId.systemDefault());
+    private static final DateTimeFormatter MICROSECONDS =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSXXX").withZone(ZoneId.systemDefault());
+
+    static SyslogFormat of(Map<String, String> options, LogSource sender) {
+        return new SyslogFormat(
+                options.getOrDefault("syslog-format", ""),
+                facility(options.getOrDefault("syslog-facility", "daemon")),
+                HostName.read(),
+                sender.tag());
+    }
+
+    static ReceiverConnection.Address address(Map<String, String> options) {
+        return ReceiverConnection.Address.of(options.getOrDefault("syslog-address", USUAL_ADDRESS), 514);
+    }
+
+    static Optional<String> mistake(Map<String, String> options) {
+        if (!FORMATS.contains(options.getOrDefault("syslog-format", ""))) {
+            return Optional.of("Invalid syslog format");
+        }
+        if (facility(options.getOrDefault("syslog-facility", "daemon")) < 0) {
+            return Optional.of("invalid syslog facility");
+        }
+        var _ = address(options);
+        return Optional.empty();
+    }
+
+    /// @return -1 if the name is unknown
+    private static int facility(String name) {
+        if (name.matches("local[0-7]")) {
+            return FIRST_LOCAL + name.charAt(5) - '0';
+        }
+        return name.matches("[0-9]|1[0-9]|2[0-3]") ? Integer.parseInt(name) : FACILITIES.indexOf(name);
+    }
+
+    String write(Receiver.Line line) {
+        int priority = 8 * facility + (line.isError() ? ERROR : INFORMATIONAL);
+        long pid = ProcessHandle.current().pid();
+        return switch (format) {
+            case "rfc3164" ->
+                "<%d>%s %s %s[%d]: %s\n".formatted(priority, STAMP.format(line.time()), host, tag, pid, line.text());
+            case "rfc5424", "rfc5424micro" ->
+                "<%d>1 %s %s %s %d %s - %s\n"
+                        .formatted(
+                                priority,
+                                (format.equals("rfc5424") ? SECONDS : MICROSECONDS).format(line.time()),
+                                host,
+                                tag,
+                                pid,
+                                tag,
+                                line.text());
+            default -> "<%d>%s %s[%d]: %s\n".formatted(priority, STAMP.format(line.time()), tag, pid, line.text());
+        };
+    }
+}

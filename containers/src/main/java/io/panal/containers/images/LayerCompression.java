@@ -1,0 +1,119 @@
+package io.panal.containers.images;
+
+import io.panal.containers.lifecycle.PlainArchive;
+import io.panal.containers.store.Compression;
+import io.panal.containers.store.ImageImport;
+import io.panal.containers.store.ImageLayer;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+
+/// How an image's layers are compressed when it leaves this host.
+///
+/// @param level empty for the usual one; a level beyond those of the compression means the nearest
+/// @param isForced whether layers that have another compression are converted too
+public record LayerCompression(Compression compression, Optional<Integer> level, boolean isForced) {
+    /// What registries expect.
+    public static final LayerCompression USUAL = new LayerCompression(Compression.GZIP, Optional.empty(), false);
+
+    private static final int PIECE_BYTES = 1 << 18;
+    private static final int USUAL_ZSTD_LEVEL = 3;
+    /// Higher levels need hundreds of megabytes, also to unpack.
+    private static final int LAST_ZSTD_LEVEL = 19;
+
+    /// Adds the layers that need another compression.
+    ///
+    /// @return all layers, lowest first
+    List<ImageLayer> layers(ImageStore store, ImageImport making, StoredImage image) throws IOException {
+        List<ImageLayer> packed = new ArrayList<>();
+        for (ImageLayer layer : store.layers(image)) {
+            Compression stored = store.compression(layer.digest());
+            boolean stays = stored == compression || (stored != Compression.NONE && !isForced);
+            packed.add(stays ? layer : converted(store, making, layer, stored));
+        }
+        return packed;
+    }
+
+    private ImageLayer converted(ImageStore store, ImageImport making, ImageLayer layer, Compression stored)
+            throws IOException {
+        try (InputStream blob = store.open(layer.digest(), 0);
+                InputStream archive = stored == Compression.NONE ? blob : PlainArchive.of(blob)) {
+            ImageLayer packed = making.layer(out -> {
+                switch (compression) {
+                    case NONE -> archive.transferTo(out);
+                    case GZIP -> gzip(archive, out);
+                    case ZSTD -> zstd(archive, out);
+                }
+            });
+            return new ImageLayer(compression.mediaType(), packed.digest(), layer.unpacked(), packed.sizeBytes());
+        } catch (InterruptedException _) {
+            throw interrupted();
+        }
+    }
+
+    private static InterruptedIOException interrupted() {
+        Thread.currentThread().interrupt();
+        return new InterruptedIOException("interrupted while a layer was compressed");
+    }
+
+    private void gzip(InputStream archive, OutputStream out) throws IOException {
+        int chosen = Math.clamp(
+                level.orElse(Deflater.DEFAULT_COMPRESSION), Deflater.DEFAULT_COMPRESSION, Deflater.BEST_COMPRESSION);
+        var gzip = new GZIPOutputStream(out, PIECE_BYTES) {
+            {
+                def.setLevel(chosen);
+            }
+        };
+        archive.transferTo(gzip);
+        gzip.finish();
+    }
+
+    /// The JDK has no zstd, so the host's program does it.
+    private void zstd(InputStream archive, OutputStream out) throws IOException {
+        Process program = startZstd();
+        try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<Long> fed = scope.submit(() -> {
+                try (OutputStream in = program.getOutputStream()) {
+                    return archive.transferTo(in);
+                }
+            });
+            try {
+                program.getInputStream().transferTo(out);
+                if (program.waitFor() != 0) {
+                    throw new IOException("zstd could not compress a layer: exit code " + program.exitValue());
+                }
+                var _ = fed.get();
+            } finally {
+                program.destroyForcibly();
+            }
+        } catch (ExecutionException failed) {
+            throw new IOException("cannot read a layer to compress it: " + failed.getMessage(), failed);
+        } catch (InterruptedException _) {
+            throw interrupted();
+        }
+    }
+
+    private Process startZstd() throws IOException {
+        int chosen = Math.clamp(level.orElse(USUAL_ZSTD_LEVEL), 1, LAST_ZSTD_LEVEL);
+        try {
+            return new ProcessBuilder("zstd", "-" + chosen, "-c")
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+        } catch (IOException missing) {
+            throw new IOException(
+                    "compression=zstd needs the program zstd, which this host lacks: install it (Debian: apt-get install zstd), or use gzip",
+                    missing);
+        }
+    }
+}

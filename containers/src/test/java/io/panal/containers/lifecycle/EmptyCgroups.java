@@ -1,0 +1,20 @@
+package io.panal.containers.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// Removes the empty parent control groups of a test's containers.
+final class EmptyCgroups {
+    private EmptyCgroups() {}
+
+    static void remove(String group) throws IOException {
+        var root = Path.of("/sys/fs/cgroup");
+        Files.deleteIfExists(root.resolve(group));
+        try (var controllers = Files.list(root)) {
+            for (var controller : controllers.toList()) {
+                Files.deleteIfExists(controller.resolve(group));
+            }
+        }
+    }
+}

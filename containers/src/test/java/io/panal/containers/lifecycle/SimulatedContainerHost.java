@@ -1,0 +1,379 @@
+package io.panal.containers.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.containers.lifecycle.LifeEffect.Outcome;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.ContainersException.Reason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/// A [ContainerLife] with a host around it: a task, a disk, a network and a clock. It checks the invariants of
+/// `docs/decisions/container-life.md` at each effect.
+final class SimulatedContainerHost {
+    static final int TERM = 15;
+
+    private enum TaskStatus {
+        NONE,
+        CREATED,
+        RUNNING,
+        STOPPED
+    }
+
+    /// Whether the next action fails.
+    BooleanSupplier fails = () -> false;
+    /// Whether the daemon dies before the next effect.
+    BooleanSupplier dies = () -> false;
+
+    private final List<Object> history = new ArrayList<>();
+    final List<ContainerEvent> told = new ArrayList<>();
+    final Map<Long, LifeRequest> open = new HashMap<>();
+    final Map<Long, Outcome> responses = new HashMap<>();
+    /// Reports of ends that containerd has not delivered yet.
+    final List<LifeEvent.ProcessEnded> reports = new ArrayList<>();
+
+    LifePolicy policy;
+    LifeRecord stored = LifeRecord.NEW;
+    Instant now = Instant.EPOCH;
+    boolean exists = true;
+    boolean isConnected;
+    boolean hasVolumes = true;
+    boolean isDaemonAlive = true;
+    int starts;
+
+    private ContainerLife life = new ContainerLife("c", LifeRecord.NEW);
+    private TaskStatus task = TaskStatus.NONE;
+    private int pid;
+    private int code;
+    private boolean isFrozen;
+    private boolean isKilled;
+    /// A process whose start was reported as failed.
+    private boolean isStray;
+    private boolean isToldRunning;
+    private long tickets;
+    /// The latest request that has stopped the container and has been answered; 0 after a start.
+    private long stoppedBy;
+
+    SimulatedContainerHost(LifePolicy policy) {
+        this.policy = policy;
+        hear(new LifeEvent.Created(policy));
+    }
+
+    boolean runs() {
+        return task == TaskStatus.RUNNING;
+    }
+
+    Optional<Instant> wakeAt() {
+        return life.wakeAt();
+    }
+
+    /// @return the request's ticket
+    long ask(LifeRequest request) {
+        open.put(++tickets, request);
+        hear(new LifeEvent.RequestReceived(tickets, request, now));
+        return tickets;
+    }
+
+    void withdraw(long ticket) {
+        open.remove(ticket);
+        hear(new LifeEvent.Withdrawn(ticket));
+    }
+
+    void update(LifePolicy next) {
+        policy = next;
+        hear(new LifeEvent.PolicySet(next));
+    }
+
+    /// The process ends, unless it is frozen. The daemon does not know yet.
+    void exit(int with) {
+        if (runs() && !isFrozen) {
+            history.add("the process ends");
+            task = TaskStatus.STOPPED;
+            code = isKilled ? 137 : with;
+            reports.add(new LifeEvent.ProcessEnded(pid, new LifeEvent.ProcessExit(code, now, false)));
+        }
+    }
+
+    void exitIfKilled() {
+        if (isKilled) {
+            exit(137);
+        }
+    }
+
+    void deliverReports() {
+        while (!reports.isEmpty()) {
+            hear(reports.removeFirst());
+        }
+    }
+
+    void pass(Duration time) {
+        Instant end = now.plus(time);
+        while (isDaemonAlive && life.wakeAt().filter(at -> !at.isAfter(end)).isPresent()) {
+            now = life.wakeAt().filter(now::isBefore).orElse(now);
+            hear(new LifeEvent.Due());
+        }
+        now = end;
+    }
+
+    void powerCut() {
+        history.add("power cut");
+        isDaemonAlive = false;
+        task = TaskStatus.NONE;
+        isConnected = false;
+        isFrozen = false;
+    }
+
+    /// Does what `Containers` and the engine do at their start.
+    void newDaemon() {
+        history.add("new daemon");
+        open.clear();
+        reports.clear();
+        isDaemonAlive = true;
+        stored = stored.noRestartPending();
+        isToldRunning = stored.state().isRunning();
+        life = new ContainerLife("c", stored);
+        if (task != TaskStatus.NONE || stored.state().isRunning()) {
+            ask(new LifeRequest.Check());
+        }
+        if (policy.isAlways() && !stored.state().isRunning()) {
+            stoppedBy = 0;
+        }
+        hear(new LifeEvent.Supervised(policy));
+    }
+
+    void hear(LifeEvent first) {
+        Optional<? extends LifeEvent> event = Optional.of(first);
+        while (event.isPresent() && isDaemonAlive) {
+            history.add(event.get());
+            List<LifeEffect> effects = life.on(event.get(), now);
+            event = Optional.empty();
+            for (LifeEffect effect : effects) {
+                invariant(event.isEmpty(), "an action is the last effect");
+                isDaemonAlive &= !dies.getAsBoolean();
+                if (isDaemonAlive) {
+                    history.add(effect);
+                    event = perform(effect);
+                }
+            }
+        }
+    }
+
+    private Optional<LifeEvent.Result> perform(LifeEffect effect) {
+        switch (effect) {
+            case LifeEffect.Action action -> {
+                invariant(
+                        exists || action instanceof LifeEffect.DeleteVolumes, "nothing happens to a removed container");
+                return Optional.of(fails.getAsBoolean() ? fail(action) : act(action));
+            }
+            case LifeEffect.Store(LifeRecord record) -> {
+                invariant(exists, "nothing is stored for a removed container");
+                stored = record;
+            }
+            case LifeEffect.Tell(ContainerEvent event) -> tell(event);
+            case LifeEffect.Respond(long ticket, Outcome outcome) -> respond(ticket, outcome);
+            case LifeEffect.Disconnect _ -> {
+                invariant(!runs() || isStray, "a running container keeps its network");
+                isConnected = false;
+            }
+            case LifeEffect.Adopt _, LifeEffect.Release _ -> {}
+        }
+        return Optional.empty();
+    }
+
+    private LifeEvent.Result fail(LifeEffect.Action action) {
+        if (action instanceof LifeEffect.CreateTask) {
+            isConnected = true;
+        }
+        if (action instanceof LifeEffect.StartTask(LifeRecord record)) {
+            // containerd may have started the process, and ended before it could answer or delete the task.
+            act(action);
+            isStray = fails.getAsBoolean();
+            task = isStray ? TaskStatus.RUNNING : TaskStatus.NONE;
+            stored = record;
+        }
+        return failed(action, Reason.UNAVAILABLE);
+    }
+
+    private static LifeEvent.Result failed(LifeEffect.Action action, Reason reason) {
+        return new LifeEvent.Failed(action, new ContainersException(reason, reason.name()));
+    }
+
+    private LifeEvent.Result act(LifeEffect.Action action) {
+        switch (action) {
+            case LifeEffect.CreateTask _ -> {
+                invariant(!runs() || isStray, "a container has one process at a time");
+                boolean isInTheWay = task != TaskStatus.NONE;
+                isConnected = true;
+                isStray = false;
+                isKilled = false;
+                task = isInTheWay ? TaskStatus.NONE : TaskStatus.CREATED;
+                return isInTheWay ? failed(action, Reason.CONFLICT) : new LifeEvent.TaskCreated(++pid, now);
+            }
+            case LifeEffect.StartTask(LifeRecord record) -> start(record);
+            case LifeEffect.Signal(int signal, boolean _) -> {
+                if (!runs()) {
+                    return failed(action, Reason.MISSING);
+                }
+                isKilled |= signal == Signals.KILL;
+            }
+            case LifeEffect.Freeze _, LifeEffect.Thaw _ -> {
+                if (!runs()) {
+                    return failed(action, Reason.FAILED);
+                }
+                isFrozen = action instanceof LifeEffect.Freeze;
+            }
+            case LifeEffect.InspectTask _ -> {
+                return inspect();
+            }
+            case LifeEffect.DeleteTask _ -> {
+                invariant(!runs() || isStray, "only a signal ends a process");
+                task = TaskStatus.NONE;
+            }
+            case LifeEffect.DeleteContainer _ -> {
+                invariant(!runs() || isStray, "a running container is not removed");
+                invariant(policy.autoRemoved() || has(LifeRequest.Remove.class), "only rm and --rm remove a container");
+                invariant(!has(LifeRequest.Restart.class), "a restart does not remove a container");
+                exists = false;
+                isConnected = false;
+                task = TaskStatus.NONE;
+            }
+            case LifeEffect.DeleteVolumes _ -> hasVolumes = false;
+        }
+        return new LifeEvent.Succeeded(action, now);
+    }
+
+    private void start(LifeRecord record) {
+        boolean isAsked = open.entrySet().stream()
+                .anyMatch(request -> request.getKey() > stoppedBy
+                        && (request.getValue() instanceof LifeRequest.Start
+                                || request.getValue() instanceof LifeRequest.Restart));
+        invariant(
+                isAsked || stoppedBy == 0,
+                "after stop or kill has returned, only a later request starts the container");
+        invariant(isAsked || starts > 0, "no policy starts a container that nobody has started");
+        stored = record;
+        starts++;
+        isDaemonAlive &= !dies.getAsBoolean();
+        task = isDaemonAlive ? TaskStatus.RUNNING : TaskStatus.CREATED;
+        stoppedBy = 0;
+    }
+
+    private LifeEvent.Result inspect() {
+        return switch (task) {
+            case NONE -> new LifeEvent.FoundEnded(new LifeEvent.ProcessExit(code = Lifecycle.UNSEEN, now, false));
+            case CREATED -> {
+                isToldRunning = false;
+                yield new LifeEvent.FoundUnstarted(now);
+            }
+            case RUNNING -> new LifeEvent.FoundRunning(pid, isFrozen, now);
+            case STOPPED -> new LifeEvent.FoundEnded(new LifeEvent.ProcessExit(code, now, false));
+        };
+    }
+
+    private void tell(ContainerEvent event) {
+        told.add(event);
+        if (event instanceof ContainerEvent.Started || event instanceof ContainerEvent.Exited) {
+            invariant(isToldRunning == event instanceof ContainerEvent.Exited, "start and die alternate");
+            isToldRunning = !isToldRunning;
+        }
+        if (event instanceof ContainerEvent.Exited exited) {
+            invariant(!runs() && exited.code() == code, "die tells the real exit code of a process that has ended");
+        }
+    }
+
+    private void respond(long ticket, Outcome outcome) {
+        LifeRequest request = open.remove(ticket);
+        invariant(request != null, "a request has one answer, and a withdrawn one has none");
+        responses.put(ticket, outcome);
+        if (outcome instanceof LifeEffect.Refused) {
+            return;
+        }
+        boolean isDown = !runs() || isStray;
+        switch (request) {
+            case LifeRequest.Stop _ -> stopped(ticket, isDown);
+            case LifeRequest.Kill(int signal, boolean stops) -> {
+                if (stops) {
+                    stopped(ticket, isDown || signal != Signals.KILL);
+                }
+            }
+            case LifeRequest.EndWithHost _ -> invariant(isDown, "the process has ended when the host goes down");
+            case LifeRequest.Remove _ -> invariant(!exists, "the container is gone when rm returns");
+            case LifeRequest.Start _, LifeRequest.Restart _ ->
+                invariant(runs() || outcome.equals(new LifeEffect.Done(false)), "the process runs when start returns");
+            case LifeRequest.Pause _ -> invariant(isFrozen, "the process is frozen when pause returns");
+            case LifeRequest.Unpause _ -> invariant(!isFrozen, "the process goes on when unpause returns");
+            case LifeRequest.Wait(WaitCondition condition) ->
+                invariant(
+                        condition == WaitCondition.REMOVED ? !exists : isDown,
+                        "a wait returns when its condition holds");
+            case LifeRequest.Check _ -> {}
+        }
+    }
+
+    private void stopped(long ticket, boolean isDown) {
+        invariant(isDown, "the process has ended when stop returns");
+        stoppedBy = Math.max(stoppedBy, ticket);
+    }
+
+    private boolean has(Class<? extends LifeRequest> kind) {
+        return open.values().stream().anyMatch(kind::isInstance);
+    }
+
+    /// Ends the faults, lets everything happen that is due, and checks the invariants of a container at rest.
+    void settle() {
+        fails = () -> false;
+        dies = () -> false;
+        if (!isDaemonAlive && !exists) {
+            return;
+        }
+        if (!isDaemonAlive) {
+            newDaemon();
+        }
+        for (int round = 0; round < 5; round++) {
+            ask(new LifeRequest.Check());
+            pass(Duration.ofMinutes(1));
+            exitIfKilled();
+            deliverReports();
+        }
+        pass(Duration.ofMinutes(1));
+        invariant(!exists || stored.state().isRunning() == runs(), "the state agrees with the task");
+        invariant(!exists || !stored.restarts().pending(), "a pending restart takes place");
+        invariant(!runs() || isConnected, "a running container has its network");
+        invariant(wakeAt().isEmpty(), "a container at rest needs no thread");
+        for (LifeRequest request : open.values()) {
+            invariant(isPatient(request), "each request gets an answer: " + request);
+        }
+    }
+
+    /// Whether a request may stay open for ever.
+    private boolean isPatient(LifeRequest request) {
+        return switch (request) {
+            case LifeRequest.Wait(WaitCondition condition) ->
+                exists && (runs() || condition != WaitCondition.NOT_RUNNING);
+            case LifeRequest.Stop stop -> runs() && stop.grace().isNegative();
+            case LifeRequest.Restart restart -> runs() && restart.grace().isNegative();
+            default -> false;
+        };
+    }
+
+    ContainerState state() {
+        return stored.state();
+    }
+
+    void invariant(boolean holds, String invariant) {
+        if (!holds) {
+            List<String> last = history.stream()
+                    .skip(Math.max(0, history.size() - 60))
+                    .map(Object::toString)
+                    .toList();
+            assertThat(holds).as("%s%n%s", invariant, String.join("\n", last)).isTrue();
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.panal.core;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The last few jumps of an actor's time, earliest first.
+public record ClockJumps(List<Jump> known) {
+    public static final ClockJumps NONE = new ClockJumps(List.of());
+    private static final int REMEMBERED = 16;
+
+    /// @param after the first time after the jump
+    /// @param by its size; positive
+    public record Jump(Instant after, Duration by) {}
+
+    public ClockJumps {
+        known = List.copyOf(known);
+    }
+
+    ClockJumps and(Jump jump) {
+        List<Jump> all = Stream.concat(known.stream(), Stream.of(jump)).toList();
+        return new ClockJumps(all.subList(Math.max(0, all.size() - REMEMBERED), all.size()));
+    }
+
+    /// Converts an old time stamp to the present clock, so that the event's age is right despite the jumps since
+    /// then.
+    public Instant dated(Instant stamp) {
+        Instant dated = stamp;
+        for (Jump jump : known) {
+            dated = dated.isBefore(jump.after()) ? dated.plus(jump.by()) : dated;
+        }
+        return dated;
+    }
+}

@@ -1,0 +1,162 @@
+package io.panal.core.agent;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// A list in the order of its keys, whose versions share the pages that have not changed. Immutable, but not
+/// thread-safe.
+///
+/// So two versions are compared without reading most of their elements. The result of the last comparison is kept,
+/// because a thousand nodes ask for the same one.
+public final class PagedList<T> {
+    private static final int PAGE = 64;
+
+    /// An element that differs between two versions; an empty side does not have its key.
+    record Change<T>(Optional<T> before, Optional<T> after) {}
+
+    /// @param version the version of the former list, which is not kept itself: it would keep all lists before it
+    private record Comparison<T>(Object version, List<Change<T>> changes) {}
+
+    private final Function<T, String> key;
+
+    /// None is empty.
+    private final List<List<T>> pages;
+
+    private final Object version = new Object();
+    private Comparison<T> last = new Comparison<>(version, List.of());
+
+    private PagedList(Function<T, String> key, List<List<T>> pages) {
+        this.key = key;
+        this.pages = pages;
+    }
+
+    /// An empty list.
+    public static <T> PagedList<T> by(Function<T, String> key) {
+        return new PagedList<>(key, List.of());
+    }
+
+    public Stream<T> stream() {
+        return pages.stream().flatMap(List::stream);
+    }
+
+    /// The next version; this one itself if nothing changes.
+    ///
+    /// @param changes the new element for each key; empty removes it
+    public PagedList<T> with(NavigableMap<String, Optional<T>> changes) {
+        List<List<T>> next = new ArrayList<>(pages.size() + 1);
+        boolean isChanged = false;
+        int taken = 0;
+        for (NavigableMap<String, Optional<T>> left = changes; !left.isEmpty(); ) {
+            int at = pageOf(left.firstKey());
+            List<T> page = pages.isEmpty() ? List.of() : pages.get(at);
+            boolean isLast = at + 1 >= pages.size();
+            String end = isLast ? left.lastKey() : firstKey(at + 1);
+            List<T> edited = Difference.of(changes.subMap(left.firstKey(), true, end, isLast))
+                    .on(page, key);
+            if (!edited.equals(page)) {
+                isChanged = true;
+                next.addAll(pages.subList(taken, at));
+                split(edited, next);
+                taken = Math.min(at + 1, pages.size());
+            }
+            left = changes.tailMap(end, !isLast);
+        }
+        next.addAll(pages.subList(taken, pages.size()));
+        return isChanged ? new PagedList<>(key, next) : this;
+    }
+
+    Optional<T> find(String sought) {
+        List<T> page = pages.isEmpty() ? List.of() : pages.get(pageOf(sought));
+        int at = Difference.place(sought, page, 0, key);
+        return at < page.size() && key.apply(page.get(at)).equals(sought)
+                ? Optional.of(page.get(at))
+                : Optional.empty();
+    }
+
+    private String firstKey(int page) {
+        return key.apply(pages.get(page).getFirst());
+    }
+
+    /// The last page that does not begin after a key, or the first one.
+    private int pageOf(String sought) {
+        int low = 0;
+        int high = pages.size() - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (firstKey(middle).compareTo(sought) <= 0) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    private static <T> void split(List<T> elements, List<List<T>> into) {
+        for (int from = 0; from < elements.size(); ) {
+            int to = elements.size() - from < 2 * PAGE ? elements.size() : from + PAGE;
+            into.add(List.copyOf(elements.subList(from, to)));
+            from = to;
+        }
+    }
+
+    /// The differences from any other list with the same keys, in their order.
+    List<Change<T>> since(PagedList<T> previous) {
+        if (previous.version.equals(version)) {
+            return List.of();
+        }
+        if (!previous.version.equals(last.version())) {
+            last = new Comparison<>(previous.version, compared(previous));
+        }
+        return last.changes();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // shared pages are the same object
+    private List<Change<T>> compared(PagedList<T> previous) {
+        List<T> before = new ArrayList<>();
+        List<T> after = new ArrayList<>();
+        int old = 0;
+        int next = 0;
+        while (old < previous.pages.size() && next < pages.size()) {
+            if (previous.pages.get(old) == pages.get(next)) {
+                old++;
+                next++;
+            } else if (previous.firstKey(old).compareTo(firstKey(next)) <= 0) {
+                before.addAll(previous.pages.get(old++));
+            } else {
+                after.addAll(pages.get(next++));
+            }
+        }
+        previous.pages.subList(old, previous.pages.size()).forEach(before::addAll);
+        pages.subList(next, pages.size()).forEach(after::addAll);
+        return compared(before, after);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // most elements are the same object
+    private List<Change<T>> compared(List<T> before, List<T> after) {
+        List<Change<T>> changes = new ArrayList<>();
+        int old = 0;
+        int next = 0;
+        while (old < before.size() && next < after.size()) {
+            T one = before.get(old);
+            T other = after.get(next);
+            int order = one == other ? 0 : key.apply(one).compareTo(key.apply(other));
+            if (order != 0 || (one != other && !one.equals(other))) {
+                changes.add(new Change<>(
+                        order <= 0 ? Optional.of(one) : Optional.empty(),
+                        order >= 0 ? Optional.of(other) : Optional.empty()));
+            }
+            old += order <= 0 ? 1 : 0;
+            next += order >= 0 ? 1 : 0;
+        }
+        before.subList(old, before.size())
+                .forEach(gone -> changes.add(new Change<>(Optional.of(gone), Optional.empty())));
+        after.subList(next, after.size())
+                .forEach(come -> changes.add(new Change<>(Optional.empty(), Optional.of(come))));
+        return changes;
+    }
+}

@@ -1,0 +1,322 @@
+package io.panal.core.api;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonFormat.Feature;
+import io.panal.core.codec.Codec;
+import io.panal.core.host.GoName;
+import io.panal.core.host.HostConfig;
+import io.panal.core.host.Ignored;
+import io.panal.core.host.Refused;
+import io.panal.core.model.Id;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Unsigned;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Matches a client's JSON with a record, as Go's `encoding/json` does with a struct: names are not
+/// case-sensitive, unknown fields have no effect, and values of the wrong type or outside the type's range are
+/// refused.
+///
+/// Without these checks, the API would return invalid values to Docker's own clients. A client that cannot read
+/// one value cannot read the whole response.
+final class JsonShape {
+    private static final int WARNINGS_MAX = 20;
+    private static final int PATH_CHARACTERS_MAX = 200;
+    private static final String IGNORED = " is ignored: ";
+
+    /// @param tree the body with the record's spelling of names; unknown fields stay in it
+    /// @param warnings warnings for the client, about fields that have a value and no effect
+    record ValidatedBody(ObjectNode tree, List<String> warnings) {
+        /// Drops the warning about a field of the body that repeats a parameter, which does have an effect.
+        ValidatedBody besideParameter(String name) {
+            return new ValidatedBody(
+                    tree,
+                    warnings.stream()
+                            .filter(line -> !line.startsWith(name + IGNORED))
+                            .toList());
+        }
+    }
+
+    /// The position of a value in a body.
+    ///
+    /// @param struct the name of the record that contains it
+    /// @param path the field's name and those of the objects around it, joined by dots; empty for the body itself
+    /// @param unsigned whether a number must be at least 0
+    /// @param warnings collects those of the whole body
+    private record FieldPosition(String struct, String path, boolean unsigned, Set<String> warnings) {
+        FieldPosition in(Class<?> record, String name, boolean isUnsigned) {
+            return new FieldPosition(isOfHost() ? struct : structOf(record), below(name), isUnsigned, warnings);
+        }
+
+        void warn(String name, String reason) {
+            if (warnings.size() < WARNINGS_MAX) {
+                warnings.add(name.substring(0, Math.min(name.length(), PATH_CHARACTERS_MAX)) + IGNORED + reason + ".");
+            }
+        }
+
+        /// Newer parts of Docker name the struct for the whole body in error messages.
+        private boolean isOfHost() {
+            return struct.contains(".");
+        }
+
+        /// The only struct in Docker whose name differs from ours.
+        private static String structOf(Class<?> record) {
+            return record.equals(ServiceSpec.Mode.Replicated.class) ? "ReplicatedService" : record.getSimpleName();
+        }
+
+        String below(String name) {
+            return path.isEmpty() ? name : path + "." + name;
+        }
+
+        ApiRefusal refused(String found, Type expected) {
+            String type = goType(expected, unsigned);
+            String place = path.isEmpty()
+                    ? "Go value"
+                    : "Go struct field %s.%s".formatted(struct.replaceFirst("^.*\\.", ""), path);
+            return new ApiRefusal(
+                    400,
+                    "%sjson: cannot unmarshal %s into %s of type %s"
+                            .formatted(isOfHost() ? "invalid JSON: " : "", found, place, type));
+        }
+    }
+
+    private JsonShape() {}
+
+    /// Matches a body. `null` counts as an empty one.
+    ///
+    /// @throws ApiRefusal 400, in Go's words, if a value has the wrong type; 400 for a field that Docker
+    ///     honours and Panal does not
+    static ValidatedBody fit(JsonNode tree, Class<? extends Record> type) {
+        GoName name = type.getAnnotation(GoName.class);
+        var place = new FieldPosition(name == null ? "" : name.value(), "", false, new LinkedHashSet<>());
+        ObjectNode fitted = tree.isNull() ? JsonNodeFactory.instance.objectNode() : record(tree, type, place);
+        return new ValidatedBody(fitted, List.copyOf(place.warnings()));
+    }
+
+    /// Matches the value of a parameter. Unknown fields stay in it.
+    ///
+    /// @throws ApiRefusal see [#fit(JsonNode, Class)]
+    static JsonNode fit(JsonNode tree, Type type) {
+        return value(tree, type, new FieldPosition("", "", false, new LinkedHashSet<>()));
+    }
+
+    private static JsonNode value(JsonNode tree, Type type, FieldPosition place) {
+        if (tree.isNull()) {
+            return tree;
+        }
+        return switch (type) {
+            case ParameterizedType generic -> generic(tree, generic, place);
+            case Class<?> plain -> plain(tree, plain, place);
+            default -> tree;
+        };
+    }
+
+    private static JsonNode generic(JsonNode tree, ParameterizedType type, FieldPosition place) {
+        Type inner = type.getActualTypeArguments()[type.getActualTypeArguments().length - 1];
+        if (type.getRawType() == Optional.class) {
+            return value(tree, inner, place);
+        }
+        if (type.getRawType() == List.class) {
+            require(tree.isArray(), tree, type, place);
+            var fitted = JsonNodeFactory.instance.arrayNode();
+            tree.forEach(element -> fitted.add(element(element, inner, place)));
+            return fitted;
+        }
+        if (type.getRawType() == Map.class) {
+            require(tree.isObject(), tree, type, place);
+            ObjectNode fitted = JsonNodeFactory.instance.objectNode();
+            tree.properties().forEach(entry -> fitted.set(entry.getKey(), element(entry.getValue(), inner, place)));
+            return fitted;
+        }
+        return plain(tree, (Class<?>) type.getRawType(), place);
+    }
+
+    /// Among the elements of a list or map, `null` stands for a record without settings.
+    private static JsonNode element(JsonNode tree, Type type, FieldPosition place) {
+        return tree.isNull() && type instanceof Class<?> plain && plain.isRecord()
+                ? JsonNodeFactory.instance.objectNode()
+                : value(tree, type, place);
+    }
+
+    private static JsonNode plain(JsonNode tree, Class<?> type, FieldPosition place) {
+        if (type == String.class || type == Id.class || type.isEnum()) {
+            require(tree.isString(), tree, type, place);
+        } else if (type == boolean.class || type == Boolean.class) {
+            require(tree.isBoolean(), tree, type, place);
+        } else if (type == double.class) {
+            require(tree.isNumber(), tree, type, place);
+        } else if (type == int.class
+                || type == Integer.class
+                || type == long.class
+                || type == Long.class
+                || type == Duration.class) {
+            whole(tree, type, place);
+        } else if (type.isRecord()) {
+            return record(tree, type, place);
+        } else if (type.isSealed()) {
+            return oneOf(tree, type, place);
+        }
+        return tree;
+    }
+
+    private static void whole(JsonNode tree, Class<?> type, FieldPosition place) {
+        require(tree.isNumber(), tree, type, place);
+        boolean held = (type == int.class || type == Integer.class) ? tree.canConvertToInt() : tree.canConvertToLong();
+        if (!tree.isIntegralNumber() || !held || (place.unsigned() && tree.asLong() < 0)) {
+            throw place.refused("number " + tree.asString(), type);
+        }
+    }
+
+    private static ObjectNode record(JsonNode tree, Class<?> type, FieldPosition place) {
+        require(tree.isObject(), tree, type, place);
+        RecordFields fields = RecordFields.of(type);
+        ObjectNode fitted = JsonNodeFactory.instance.objectNode();
+        for (Map.Entry<String, JsonNode> entry : tree.properties()) {
+            Optional<RecordComponent> component = fields.component(entry.getKey());
+            Refused refused = fields.refused().get(entry.getKey());
+            if (refused != null && !BlankFields.isBlank(entry.getValue())) {
+                refuse(refused, entry.getValue());
+            }
+            if (component.isPresent()) {
+                FieldNames.add(fitted, Codec.nameOf(component.get()), held(entry.getValue(), component.get(), place));
+            } else {
+                passOver(entry.getKey(), entry.getValue(), fields, place);
+                fitted.set(entry.getKey(), entry.getValue());
+            }
+        }
+        return fitted;
+    }
+
+    /// Decides about a field for which the record has no component (docs/decisions/unknown-fields.md).
+    private static void passOver(String name, JsonNode value, RecordFields fields, FieldPosition place) {
+        if (BlankFields.isBlank(value) || fields.refused().containsKey(name)) {
+            return;
+        }
+        Ignored ignored = fields.ignored().get(name);
+        if (ignored == null) {
+            place.warn(
+                    place.below(name),
+                    fields.holder(name)
+                            .map(holder -> "it belongs in " + place.below(holder))
+                            .orElse("this request has no such field"));
+        } else if (!ignored.option().isEmpty()) {
+            place.warn(ignored.option(), ignored.because());
+        }
+    }
+
+    private static void refuse(Refused refused, JsonNode value) {
+        String word = value.isValueNode() && !value.isBoolean() ? value.asString("") : "";
+        if (!List.of(refused.usual()).contains(word)) {
+            String whole = word.isEmpty() ? refused.option() : refused.option() + " " + word;
+            throw new ApiRefusal(400, "%s is not supported: %s".formatted(whole, refused.instead()));
+        }
+    }
+
+    private static JsonNode held(JsonNode tree, RecordComponent component, FieldPosition place) {
+        boolean unsigned = component.isAnnotationPresent(Unsigned.class);
+        JsonFormat form = component.getAccessor().getAnnotation(JsonFormat.class);
+        boolean isAloneToo = form != null && List.of(form.with()).contains(Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY);
+        return value(
+                isAloneToo && tree.isString()
+                        ? JsonNodeFactory.instance.arrayNode().add(tree)
+                        : tree,
+                component.getGenericType(),
+                place.in(component.getDeclaringRecord(), Codec.nameOf(component), unsigned));
+    }
+
+    /// Reads an object whose only field names the kind of its value. Other fields stay in it.
+    private static JsonNode oneOf(JsonNode tree, Class<?> type, FieldPosition place) {
+        require(tree.isObject(), tree, type, place);
+        Map<String, Class<?>> kinds = new TreeMap<>();
+        for (Class<?> kind : type.getPermittedSubclasses()) {
+            kinds.put(kind.getSimpleName(), kind);
+        }
+        ObjectNode fitted = JsonNodeFactory.instance.objectNode();
+        tree.properties().forEach(entry -> {
+            String name = spelled(entry.getKey(), kinds.keySet());
+            Class<?> kind = kinds.get(name);
+            if (kind == null) {
+                passOver(name, entry.getValue(), RecordFields.NONE, place);
+                fitted.set(name, entry.getValue());
+            } else {
+                FieldNames.add(fitted, name, value(entry.getValue(), kind, place.in(type, name, false)));
+            }
+        });
+        return fitted;
+    }
+
+    private static String spelled(String key, Iterable<String> names) {
+        for (String name : names) {
+            if (name.equalsIgnoreCase(key)) {
+                return name;
+            }
+        }
+        return key;
+    }
+
+    private static void require(boolean fits, JsonNode tree, Type expected, FieldPosition place) {
+        if (!fits) {
+            throw place.refused(kind(tree), expected);
+        }
+    }
+
+    static String kind(JsonNode tree) {
+        return switch (tree.getNodeType()) {
+            case ARRAY -> "array";
+            case STRING -> "string";
+            case NUMBER -> "number";
+            case BOOLEAN -> "bool";
+            case OBJECT -> "object";
+            case NULL, MISSING, BINARY, POJO -> "null";
+        };
+    }
+
+    private static String goType(@Nullable Type type, boolean unsigned) {
+        if (type instanceof ParameterizedType generic) {
+            Type[] inner = generic.getActualTypeArguments();
+            if (generic.getRawType() == List.class) {
+                return "[]" + goType(inner[0], false);
+            }
+            return generic.getRawType() == Map.class
+                    ? "map[string]" + goType(inner[1], false)
+                    : goType(inner[0], unsigned);
+        }
+        if (type == long.class || type == Long.class) {
+            return unsigned ? "uint64" : "int64";
+        }
+        if (type == int.class || type == Integer.class) {
+            return unsigned ? "uint32" : "int";
+        }
+        if (type == double.class) {
+            return "float32";
+        }
+        if (type == boolean.class || type == Boolean.class) {
+            return "bool";
+        }
+        if (type == String.class || type == Id.class) {
+            return "string";
+        }
+        if (type == Duration.class) {
+            return "time.Duration";
+        }
+        return type instanceof Class<?> plain ? goName(plain) : "interface {}";
+    }
+
+    private static String goName(Class<?> type) {
+        GoName given = type.getAnnotation(GoName.class);
+        boolean isOfHost = type.getName().startsWith(HostConfig.class.getPackageName());
+        return given != null ? given.value() : (isOfHost ? "container." : "swarm.") + type.getSimpleName();
+    }
+}

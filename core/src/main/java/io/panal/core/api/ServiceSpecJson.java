@@ -1,0 +1,155 @@
+package io.panal.core.api;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TaskSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Converts a service's spec between the clients' JSON and the model (moby, daemon/cluster/convert/service.go).
+final class ServiceSpecJson {
+    private static final List<String> MOUNT_TYPES = List.of("bind", "volume", "tmpfs", "npipe", "cluster");
+
+    private ServiceSpecJson() {}
+
+    /// Checks the values in a client's JSON, adds Docker's defaults, and reads it.
+    static ServiceSpec read(ObjectNode tree) {
+        ObjectNode task = child(tree, "TaskTemplate").orElseThrow(ServiceSpecJson::mismatched);
+        String runtime = task.path("Runtime").asString("");
+        if (!runtime.isEmpty() && !runtime.equals("container")) {
+            throw new ApiRefusal(
+                    501, "rpc error: code = Unimplemented desc = RuntimeSpec: unimplemented runtime in service spec");
+        }
+        ObjectNode container = child(task, "ContainerSpec").orElseThrow(ServiceSpecJson::mismatched);
+        task.put("Runtime", "container");
+        if (container.path("Isolation").asString("").isEmpty()) {
+            container.put("Isolation", "default");
+        }
+        checkWords(tree, task, container);
+        settleMode(tree);
+        dropDefaultUpdateOfJob(tree);
+        child(tree, "EndpointSpec").ifPresent(endpoint -> absent(endpoint, "Mode", "vip"));
+        return Bodies.bind(tree, ServiceSpec.class);
+    }
+
+    private static ApiRefusal mismatched() {
+        return new ApiRefusal(400, "mismatched Runtime and *Spec fields");
+    }
+
+    private static void checkWords(ObjectNode tree, ObjectNode task, ObjectNode container) {
+        for (JsonNode mount : container.path("Mounts")) {
+            // Docker reads a missing type as the first of its list.
+            String type = mount.path("Type").asString("").toLowerCase(Locale.ROOT);
+            if (type.isEmpty() || MOUNT_TYPES.contains(type)) {
+                ((ObjectNode) mount).put("Type", type.isEmpty() ? "bind" : type);
+            }
+            word(mount, "Type", MOUNT_TYPES, "invalid MountType: \"%s\"");
+        }
+        word(
+                task.path("RestartPolicy"),
+                "Condition",
+                List.of("none", "on-failure", "any"),
+                "invalid RestartCondition: \"%s\"");
+        for (String update : List.of("UpdateConfig", "RollbackConfig")) {
+            word(
+                    tree.path(update),
+                    "FailureAction",
+                    List.of("pause", "continue", "rollback"),
+                    "unrecognized update failure action %s");
+            word(tree.path(update), "Order", List.of("stop-first", "start-first"), "unrecognized update order %s");
+        }
+        JsonNode endpoint = tree.path("EndpointSpec");
+        word(endpoint, "Mode", List.of("vip", "dnsrr"), "invalid ResolutionMode: \"%s\"");
+        for (JsonNode port : endpoint.path("Ports")) {
+            caseless(port, "Protocol", List.of("tcp", "udp", "sctp"), "invalid protocol: \"%s\"");
+            caseless(port, "PublishMode", List.of("ingress", "host"), "invalid PublishMode: \"%s\"");
+        }
+    }
+
+    private static void word(JsonNode node, String key, List<String> words, String refusal) {
+        String word = node.path(key).asString("");
+        if (!word.isEmpty() && !words.contains(word)) {
+            throw new ApiRefusal(400, refusal.formatted(word));
+        }
+    }
+
+    private static void caseless(JsonNode node, String key, List<String> words, String refusal) {
+        if (!words.contains(node.path(key).asString("").toLowerCase(Locale.ROOT))) {
+            word(node, key, words, refusal);
+        }
+    }
+
+    private static void settleMode(ObjectNode tree) {
+        ObjectNode mode = child(tree, "Mode").orElseGet(() -> tree.putObject("Mode"));
+        mode.retain("Replicated", "Global", "ReplicatedJob", "GlobalJob");
+        mode.properties().stream()
+                .filter(entry -> entry.getValue().isNull())
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(mode::remove);
+        if (mode.size() > 1) {
+            throw new ApiRefusal(400, "must specify only one service mode");
+        }
+        if (mode.isEmpty()) {
+            mode.putObject("Replicated");
+        }
+        child(mode, "Replicated").ifPresent(replicated -> absent(replicated, "Replicas", 1));
+        // Docker's clients expect both fields.
+        child(mode, "ReplicatedJob").ifPresent(job -> {
+            absent(job, "MaxConcurrent", 1);
+            absent(job, "TotalCompletions", job.path("MaxConcurrent"));
+        });
+    }
+
+    /// A job may have no such settings, but `inspect` adds their defaults to every service.
+    private static void dropDefaultUpdateOfJob(ObjectNode tree) {
+        boolean isJob =
+                tree.path("Mode").has("ReplicatedJob") || tree.path("Mode").has("GlobalJob");
+        if (isJob
+                && tree.path("UpdateConfig") instanceof ObjectNode update
+                && Bodies.bind(update, ServiceSpec.UpdateConfig.class).equals(ServiceSpec.DEFAULT_UPDATE)) {
+            tree.remove("UpdateConfig");
+        }
+    }
+
+    private static Optional<ObjectNode> child(ObjectNode tree, String key) {
+        return tree.path(key) instanceof ObjectNode found ? Optional.of(found) : Optional.empty();
+    }
+
+    private static ObjectNode grown(ObjectNode tree, String key) {
+        return child(tree, key).orElseGet(() -> tree.putObject(key));
+    }
+
+    private static void absent(ObjectNode tree, String key, Object value) {
+        if (tree.path(key).isMissingNode() || tree.path(key).isNull()) {
+            tree.set(key, Codec.JSON.tree(value));
+        }
+    }
+
+    /// The spec with defaults for missing values (`insertDefaults=true`).
+    static ObjectNode withDefaults(ServiceSpec spec) {
+        ObjectNode tree = (ObjectNode) Codec.JSON.tree(spec);
+        ObjectNode task = grown(tree, "TaskTemplate");
+        ObjectNode container = grown(task, "ContainerSpec");
+        absent(container, "StopGracePeriod", Duration.ofSeconds(10));
+        absent(container, "DNSConfig", Map.of());
+        absent(task, "Resources", Map.of());
+        absent(task, "Placement", Map.of());
+        fill(grown(task, "RestartPolicy"), Codec.JSON.tree(TaskSpec.DEFAULT_RESTART));
+        fill(grown(tree, "UpdateConfig"), Codec.JSON.tree(ServiceSpec.DEFAULT_UPDATE));
+        fill(grown(tree, "RollbackConfig"), Codec.JSON.tree(ServiceSpec.DEFAULT_UPDATE));
+        // Defaults were added at the end. Reading the tree restores Docker's order of fields.
+        return (ObjectNode) Codec.JSON.tree(Codec.JSON.bind(tree, ServiceSpec.class));
+    }
+
+    private static void fill(ObjectNode tree, JsonNode defaults) {
+        for (Map.Entry<String, JsonNode> entry : defaults.properties()) {
+            absent(tree, entry.getKey(), entry.getValue());
+        }
+    }
+}

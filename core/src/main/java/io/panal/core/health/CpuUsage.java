@@ -1,0 +1,142 @@
+package io.panal.core.health;
+
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Remedy;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Who has used a host's processors for some seconds, and who has waited for them.
+///
+/// Busy processors are no problem, because a job may use them all, and machines may share them.
+///
+/// @param capacity the host's cores
+/// @param idleCores the cores of the whole kernel that nobody has used
+/// @param containers all containers together
+public record CpuUsage(double capacity, double idleCores, Share host, Share containers, List<ContainerUsage> tenants) {
+    private static final double NEARLY_ALWAYS = 0.9;
+    private static final double MOSTLY = 0.5;
+    /// A container that uses fewer cores is not the cause of a shortage, and a limit below that would stall it.
+    private static final double HOG_CORES_MIN = 0.05;
+
+    /// @param waiting the part of the time in which some process has waited, also at a limit
+    /// @param limited the part of the time in which its own limit was used up
+    public record Share(double cores, double waiting, double limited) {
+        public boolean isHeldBack() {
+            return limited >= NEARLY_ALWAYS;
+        }
+    }
+
+    /// A running container.
+    ///
+    /// @param service empty if it is no task
+    /// @param isServer whether it listens on a port, so that clients wait with it
+    public record ContainerUsage(String name, String service, boolean isServer, Share share) {}
+
+    public CpuUsage {
+        tenants = List.copyOf(tenants);
+    }
+
+    public List<Condition> conditions() {
+        List<Condition> found = new ArrayList<>();
+        double waiting = Math.min(
+                containers.waiting(),
+                tenants.stream()
+                        .map(ContainerUsage::share)
+                        .filter(share -> share.limited() < MOSTLY)
+                        .mapToDouble(Share::waiting)
+                        .sum());
+        if (host.isHeldBack() || (isSaturated() && waiting >= NEARLY_ALWAYS)) {
+            found.add(shortage());
+        }
+        tenants.stream()
+                .filter(tenant ->
+                        tenant.share().isHeldBack() && !tenant.service().isEmpty())
+                .forEach(tenant -> found.add(heldBack(tenant)));
+        return found;
+    }
+
+    /// Why the daemon is slow, if it is: then it counts that any process waits, not only a container's.
+    public Optional<Condition> causeOfDelays() {
+        return host.limited() >= MOSTLY || (isSaturated() && host.waiting() >= NEARLY_ALWAYS)
+                ? Optional.of(shortage())
+                : Optional.empty();
+    }
+
+    private boolean isSaturated() {
+        return idleCores < capacity * (1 - NEARLY_ALWAYS) || host.limited() >= MOSTLY;
+    }
+
+    private Condition shortage() {
+        boolean isStarvedByOthers = host.limited() < MOSTLY && host.cores() < capacity * 0.75;
+        String supply = host.limited() >= MOSTLY
+                ? "this machine is held at its limit of %s cores".formatted(cores(capacity))
+                : isStarvedByOthers
+                        ? "this machine gets %s of its %s cores, which it shares with others"
+                                .formatted(cores(host.cores()), cores(capacity))
+                        : "its %s cores are busy".formatted(cores(capacity));
+        Map<String, List<ContainerUsage>> owners = new TreeMap<>();
+        tenants.forEach(tenant -> owners.computeIfAbsent(
+                        tenant.service().isEmpty() ? "container " + tenant.name() : "service " + tenant.service(),
+                        _ -> new ArrayList<>())
+                .add(tenant));
+        var largest = owners.entrySet().stream().max(Comparator.comparingDouble(owner -> used(owner.getValue())));
+        if (largest.isPresent() && containers.cores() >= host.cores() / 3) {
+            List<ContainerUsage> hogs = largest.get().getValue();
+            ContainerUsage hog = hogs.getFirst();
+            // What a server gets on a starved host says nothing about what it needs, and the limit would stay.
+            boolean isVictim = isStarvedByOthers && hogs.stream().anyMatch(ContainerUsage::isServer);
+            if (isVictim || used(hogs) / hogs.size() < HOG_CORES_MIN) {
+                return shortage(supply, Remedy.ADD_PROCESSORS.text());
+            }
+            // A power of two keeps the cure the same while the figures vary.
+            String limit = cores(powerOfTwo(used(hogs) / hogs.size() * 0.7));
+            return shortage(
+                    "%s; %s uses the most, %s".formatted(supply, largest.get().getKey(), cores(used(hogs))),
+                    hog.service().isEmpty()
+                            ? Remedy.LIMIT_CONTAINER_CPU.text(limit, hog.name())
+                            : Remedy.LIMIT_SERVICE_CPU.text(limit, hog.service()));
+        }
+        return host.limited() >= MOSTLY || host.cores() < capacity * MOSTLY
+                ? shortage(supply, Remedy.ADD_PROCESSORS.text())
+                : shortage(
+                        "%s; programs outside containers use %s"
+                                .formatted(supply, cores(host.cores() - containers.cores())),
+                        Remedy.FIND_PROGRAMS.text());
+    }
+
+    private static Condition shortage(String cause, String cure) {
+        return Condition.warning(Kind.PROCESSES, "tasks wait for CPU time: " + cause, cure)
+                .withSubject(Condition.STALL);
+    }
+
+    private Condition heldBack(ContainerUsage tenant) {
+        String cause = "a task waits for CPU time at its own limit of about %s cores"
+                .formatted(cores(tenant.share().cores()));
+        String cure = Remedy.RAISE_SERVICE_CPU.text(
+                cores(Math.min(
+                        capacity, Math.max(1, powerOfTwo(3 * tenant.share().cores())))),
+                tenant.service());
+        return (tenant.isServer()
+                        ? Condition.warning(Kind.SERVICES, cause, cure)
+                        : Condition.note(Kind.SERVICES, cause, cure))
+                .aboutService(tenant.service(), "processor");
+    }
+
+    private static double used(List<ContainerUsage> tenants) {
+        return tenants.stream().mapToDouble(tenant -> tenant.share().cores()).sum();
+    }
+
+    private static double powerOfTwo(double most) {
+        return Math.scalb(1.0, Math.getExponent(most));
+    }
+
+    private static String cores(double count) {
+        return String.format(Locale.ROOT, "%.2f", count).replaceFirst("\\.?0{1,2}$", "");
+    }
+}

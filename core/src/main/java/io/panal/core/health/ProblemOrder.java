@@ -1,0 +1,67 @@
+package io.panal.core.health;
+
+import io.panal.core.model.Problem;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Puts each problem that follows from another one under its first cause.
+final class ProblemOrder {
+    /// Services may depend on each other in a circle.
+    private static final int CHAIN_MAX = 16;
+
+    private static final Comparator<Problem> ORDER = Comparator.comparing(Problem::severity)
+            .thenComparing(Problem::kind)
+            .thenComparing(problem -> problem.object().name());
+
+    private ProblemOrder() {}
+
+    /// The causes, the worst first, each followed by its effects. An effect whose cause is not listed counts as
+    /// one.
+    static List<Problem> arranged(Collection<Problem> found) {
+        List<Problem> sorted = found.stream().sorted(ORDER).toList();
+        Map<String, Problem> worstOfObject = new TreeMap<>();
+        for (Problem problem : sorted) {
+            // A route has its service's id, and explains nothing.
+            String id = problem.object().type().equals("route")
+                    ? ""
+                    : problem.object().id();
+            if (!id.isEmpty() && !problem.follows().equals(id)) {
+                worstOfObject.putIfAbsent(id, problem);
+            }
+        }
+        List<Problem> causes = new ArrayList<>();
+        Map<String, List<Problem>> effects = new TreeMap<>();
+        for (Problem problem : sorted) {
+            Problem cause = firstCause(problem, worstOfObject);
+            if (cause.equals(problem)) {
+                causes.add(problem.following(""));
+            } else {
+                effects.computeIfAbsent(cause.id(), _ -> new ArrayList<>())
+                        .add(problem.following(cause.object().id()));
+            }
+        }
+        List<Problem> arranged = new ArrayList<>();
+        for (Problem cause : causes) {
+            arranged.add(cause);
+            arranged.addAll(effects.getOrDefault(cause.id(), List.of()));
+        }
+        return List.copyOf(arranged);
+    }
+
+    /// A lesser problem explains no worse one: its alert would hide the other's.
+    private static Problem firstCause(Problem problem, Map<String, Problem> worstOfObject) {
+        Problem cause = problem;
+        for (int step = 0; step < CHAIN_MAX; step++) {
+            Problem next = worstOfObject.get(cause.follows());
+            if (next == null || next.severity().compareTo(cause.severity()) > 0) {
+                return cause;
+            }
+            cause = next;
+        }
+        return problem;
+    }
+}

@@ -1,0 +1,241 @@
+package io.panal.core.manager;
+
+import io.panal.core.codec.Release;
+import io.panal.core.manager.addresses.AddressCandidates;
+import io.panal.core.manager.allocator.Attachments;
+import io.panal.core.manager.dispatcher.Dispatcher;
+import io.panal.core.manager.endpoints.NetworkChanges;
+import io.panal.core.manager.scheduler.HostRequirements;
+import io.panal.core.model.Certificate;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Config;
+import io.panal.core.model.Guest;
+import io.panal.core.model.Id;
+import io.panal.core.model.Issuer;
+import io.panal.core.model.Label;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Revision;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.RouteLink;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
+import io.panal.core.model.Stored;
+import io.panal.core.model.Task;
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
+import io.panal.core.model.Volume;
+import io.panal.core.route.Routes;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import io.panal.core.store.Kind;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Finds out which nodes' orders a committed batch may change.
+final class AffectedOrders {
+    private AffectedOrders() {}
+
+    static Dispatcher.Invalidation by(Batch batch, View before, View after) {
+        Collector collector = new Collector();
+        List<Volume> cameOrWent = new ArrayList<>();
+        for (Change change : batch.changes()) {
+            switch (change) {
+                case Change.Put(Task task) -> collector.moved(before.tasks().find(task.id()), task, after);
+                case Change.Put(Stored<?> object) -> {
+                    if (object instanceof Volume volume
+                            && before.volumes().find(volume.id()).isEmpty()) {
+                        cameOrWent.add(volume);
+                    }
+                    collector.everyNode |=
+                            object instanceof Service service && changesHostChecks(service, before, after);
+                    collector.everyNode |= object instanceof Node node
+                            && before.nodes().find(node.id()).isEmpty();
+                    formerly(object, before, collector);
+                    collector.add(object, after);
+                }
+                case Change.Delete(String kind, String id) ->
+                    before.find(kind, id).ifPresent(previous -> {
+                        collector.add(previous, before);
+                        collector.everyNode |= previous instanceof Node;
+                        collector.everyNode |= previous instanceof Service service
+                                && HostRequirements.of(service, before).isPresent();
+                        collector.everyRoute |=
+                                previous instanceof Node node && !node.release().equals(Release.CURRENT);
+                        if (previous instanceof Volume volume) {
+                            cameOrWent.add(volume);
+                        }
+                    });
+            }
+        }
+        VolumeClaims.mounting(cameOrWent, after).forEach(task -> collector.add(task, after));
+
+        if (collector.everyRoute) {
+            Routes.claimants(after).forEach(service -> collector.routesOf(service, after));
+        }
+        return new Dispatcher.Invalidation(collector.nodes, collector.networks, collector.volumes, collector.everyNode);
+    }
+
+    private static boolean changesHostChecks(Service service, View before, View after) {
+        return !before.services()
+                .find(service.id())
+                .flatMap(previous -> HostRequirements.of(previous, before))
+                .equals(HostRequirements.of(service, after));
+    }
+
+    private static void formerly(Stored<?> object, View before, Collector collector) {
+        before.find(Kind.of(object).name(), object.id().value()).ifPresent(previous -> {
+            collector.add(previous, before);
+            collector.compare(previous, object, before);
+        });
+    }
+
+    private static final class Collector {
+        private final Map<Id<Node>, List<Id<Task>>> nodes = new LinkedHashMap<>();
+        private final Map<Id<Network>, NetworkChanges> networks = new LinkedHashMap<>();
+
+        private final Map<Id<Node>, Set<Id<Volume>>> volumes = new LinkedHashMap<>();
+        private boolean everyNode;
+        private boolean everyRoute;
+
+        void add(Stored<?> object, View view) {
+            switch (object) {
+                case Task task -> {
+                    task.nodeId().ifPresent(node -> mark(node).add(task.id()));
+                    endpointsOf(task);
+                }
+                case Node node -> {
+                    // Templates in a task's files may use the node's description.
+                    mark(node.id());
+                    view.tasksOn(node.id()).forEach(task -> add(task, view));
+                    view.guestsOn(node.id()).forEach(guest -> add(guest, view));
+                    node.attachments()
+                            .forEach(attachment ->
+                                    in(attachment.network()).nodes().add(node.id()));
+                }
+                case Guest guest -> {
+                    mark(guest.node());
+                    in(guest.network()).guests().add(guest.id());
+                }
+                case Volume volume ->
+                    volume.nodes().forEach(node -> {
+                        mark(node);
+                        volumes.computeIfAbsent(node, _ -> new LinkedHashSet<>())
+                                .add(volume.id());
+                    });
+                case Service service -> {
+                    view.mounts()
+                            .namesOf(service.id())
+                            .flatMap(name -> view.volumeNamed(name).stream())
+                            .forEach(volume -> add(volume, view));
+                    service.endpoint()
+                            .virtualIps()
+                            .forEach(vip -> in(vip.networkId()).services().add(service.id()));
+                    if (!Attachments.hasVirtualIps(service.spec())) {
+                        Attachments.namedBy(service.spec(), view)
+                                .forEach(network -> in(network).services().add(service.id()));
+                    }
+                    if (!service.spec().routeClaim().under(view.httpsSettings()).equals(RouteClaim.NONE)
+                            || Routes.isTargetOfFiles(service.spec(), view)) {
+                        routesOf(service, view);
+                    }
+                    everyRoute |= Routes.isShared(service.spec(), view);
+                    // A router of a higher priority may hide theirs.
+                    RouteLink.COVERS
+                            .namesOf(service.spec())
+                            .map(key -> key.split("[/?]", 2)[0])
+                            .distinct()
+                            .flatMap(host -> Routes.claimants(host, view))
+                            .forEach(other -> inIngress(other, view));
+                    for (Task task : view.tasksOf(service.id())) {
+                        add(task, view);
+                    }
+                }
+                case Network network -> in(network.id());
+                case Revision revision -> view.tasksFrom(revision.id()).forEach(task -> add(task, view));
+                // Its settings say whether Traefik's labels give routes.
+                case Cluster _ -> {
+                    everyNode = true;
+                    everyRoute = true;
+                    Routes.targetsOfFiles(view).forEach(target -> inIngress(target, view));
+                    Routes.authServicesOfFiles(view).forEach(auth -> inIngress(auth, view));
+                }
+                case Certificate _, Issuer _ -> everyNode = true;
+                // A new secret of a stack may take the place of the one that a label has meant so far.
+                case Secret _ ->
+                    view.servicesClaimingRoutes().stream()
+                            .filter(service -> service.spec().labels().containsKey(Label.HTTPS_USERS.key()))
+                            .forEach(service -> inIngress(service, view));
+                // Its content never changes, and it cannot be deleted while a service uses it.
+                case Config _ -> {}
+                case User _, UserAuthority _ -> {}
+            }
+        }
+
+        /// All nodes get the certificates of the hosts that have routes.
+        private void routesOf(Service service, View view) {
+            everyNode = true;
+            inIngress(service, view);
+            Routes.authServicesNear(service.spec(), view).forEach(auth -> inIngress(auth, view));
+        }
+
+        private void inIngress(Service service, View view) {
+            view.ingress().ifPresent(ingress -> in(ingress.id()).services().add(service.id()));
+        }
+
+        void moved(Optional<Task> previous, Task next, View view) {
+            if (previous.filter(known -> hasSameOrder(known, next, view)).isPresent()) {
+                endpointsOf(next);
+            } else {
+                previous.ifPresent(known -> add(known, view));
+                add(next, view);
+            }
+        }
+
+        /// Most changes are a node's own reports of a task's progress. They change its order only if its
+        /// hooks depend on which task ran first.
+        private static boolean hasSameOrder(Task previous, Task next, View view) {
+            return previous.isAssigned()
+                    && previous.desiredState() == next.desiredState()
+                    && previous.fence().equals(next.fence())
+                    && next.isLive()
+                    && previous.networksAttachments().equals(next.networksAttachments())
+                    && view.revisionOf(next).extensions().isEmpty();
+        }
+
+        private void endpointsOf(Task task) {
+            task.networksAttachments()
+                    .forEach(attachment -> in(attachment.network()).tasks().add(task.id()));
+        }
+
+        /// All nodes must learn when a node's addresses change or it stops being a manager.
+        void compare(Stored<?> previous, Stored<?> next, View view) {
+            if (previous instanceof Node one && next instanceof Node other) {
+                if (!one.status().addr().equals(other.status().addr()) || one.transferPort() != other.transferPort()) {
+                    view.volumesOn(one.id()).forEach(volume -> add(volume, view));
+                }
+                // Some rules wait for the last node's upgrade.
+                everyRoute |= !one.release().equals(other.release());
+                everyNode |= !one.managerAddress().equals(other.managerAddress())
+                        || !one.senderAddresses().equals(other.senderAddresses())
+                        || (!view.movingAddresses().isEmpty() && AddressCandidates.isConcerned(one, other));
+            }
+        }
+
+        /// @return the node's tasks that are marked so far
+        private List<Id<Task>> mark(Id<Node> node) {
+            return nodes.computeIfAbsent(node, _ -> new ArrayList<>());
+        }
+
+        private NetworkChanges in(Id<Network> network) {
+            return networks.computeIfAbsent(network, _ -> new NetworkChanges());
+        }
+    }
+}

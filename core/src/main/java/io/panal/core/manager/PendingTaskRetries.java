@@ -1,0 +1,115 @@
+package io.panal.core.manager;
+
+import io.panal.core.manager.allocator.Allocator;
+import io.panal.core.manager.scheduler.Scheduler;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
+import io.panal.core.model.Stored;
+import io.panal.core.model.Task;
+import io.panal.core.store.Change;
+import io.panal.core.store.View;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Decides which tasks that have found no address or no node are tried again in a turn.
+///
+/// Trying all of them in each turn would make every request pay for them. All tasks of a revision have the same needs,
+/// so only the one with the highest id is checked. If a turn had no room to update all of them, that one is left over.
+final class PendingTaskRetries {
+    private final Turn turn;
+    private final View view;
+    private final Allocator allocator;
+    private final NavigableSet<Id<Revision>> due = new TreeSet<>();
+
+    private PendingTaskRetries(Turn turn, Allocator allocator) {
+        this.turn = turn;
+        this.view = turn.view();
+        this.allocator = allocator;
+    }
+
+    /// @param examined the services that this turn has examined; the sweep includes each one once a minute
+    /// @return the revisions whose tasks may now get an address or a node, or another reason for waiting
+    @SuppressWarnings("ReferenceEquality") // unchanged leases are the same object
+    static Set<Id<Revision>> due(Turn turn, List<Id<Service>> examined, Allocator allocator) {
+        View view = turn.view();
+        if (view.revisionsUnaddressed().findAny().isEmpty()
+                && view.revisionsUnplaced().findAny().isEmpty()) {
+            return Set.of();
+        }
+        View before = turn.draft().base();
+        List<Stored<?>> changed = turn.draft().changes().stream()
+                .<Stored<?>>flatMap(change -> objectOf(change, before).stream())
+                .toList();
+        var retries = new PendingTaskRetries(turn, allocator);
+        if (view.leases() != before.leases() || changed.stream().anyMatch(Network.class::isInstance)) {
+            view.revisionsUnaddressed().forEach(retries::askForAddress);
+        }
+        if (changed.stream().anyMatch(Node.class::isInstance)) {
+            view.revisionsUnplaced().forEach(retries::askAllNodes);
+        } else {
+            retries.ask(relieved(changed, view));
+        }
+        for (Id<Service> service : examined) {
+            for (Revision revision : view.revisionsOf(service)) {
+                retries.askForAddress(revision.id());
+                retries.askAllNodes(revision.id());
+            }
+        }
+        return retries.due;
+    }
+
+    /// The object that a change stores or deletes.
+    private static Optional<? extends Stored<?>> objectOf(Change change, View before) {
+        return switch (change) {
+            case Change.Put(Stored<?> put) -> Optional.of(put);
+            case Change.Delete(String kind, String id) -> before.find(kind, id);
+        };
+    }
+
+    /// The nodes on which a task has ended, should stop, or was deleted.
+    private static List<Node> relieved(List<Stored<?>> changed, View after) {
+        return changed.stream()
+                .flatMap(object -> object instanceof Task task ? Stream.of(task) : Stream.empty())
+                .filter(task ->
+                        after.tasks().find(task.id()).filter(Task::isLive).isEmpty())
+                .flatMap(task -> task.nodeId().stream())
+                .distinct()
+                .flatMap(node -> after.nodes().find(node).stream())
+                .toList();
+    }
+
+    private void askForAddress(Id<Revision> revision) {
+        if (view.lastUnaddressed(revision)
+                .filter(task -> turn.attends(task.serviceId()) && allocator.respondsOtherwise(task))
+                .isPresent()) {
+            due.add(revision);
+        }
+    }
+
+    private void askAllNodes(Id<Revision> revision) {
+        if (!due.contains(revision)
+                && view.lastUnplaced(revision)
+                        .filter(task -> turn.attends(task.serviceId()) && Scheduler.respondsOtherwise(task, view))
+                        .isPresent()) {
+            due.add(revision);
+        }
+    }
+
+    private void ask(Collection<Node> nodes) {
+        if (!nodes.isEmpty()) {
+            view.revisionsUnplaced()
+                    .map(view.revisions()::require)
+                    .filter(revision -> turn.attends(revision.serviceId()) && Scheduler.fitsOn(nodes, revision, view))
+                    .forEach(revision -> due.add(revision.id()));
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.panal.core.manager;
+
+import io.panal.core.manager.turn.Agenda;
+import io.panal.core.manager.turn.Limits;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec.Mode;
+import io.panal.core.model.Task;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.stream.Stream;
+
+/// Examines every service from time to time, even if nothing has happened, in case an event was missed.
+///
+/// Each turn examines a limited number of tasks; the next part follows after a pause, in which the leader
+/// reads heartbeats and requests.
+final class ServiceSweep {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final Limits limits;
+    private Instant due = Instant.EPOCH;
+    private Iterator<Id<Service>> services = Collections.emptyIterator();
+    /// The remaining tasks of a service that has too many for one turn.
+    private Iterator<Task> tasks = Collections.emptyIterator();
+
+    ServiceSweep(Limits limits) {
+        this.limits = limits;
+    }
+
+    /// Starts again with the first service at the next turn.
+    void beginAnew() {
+        due = Instant.EPOCH;
+        services = Collections.emptyIterator();
+        tasks = Collections.emptyIterator();
+    }
+
+    void advance(View view, Instant now, Agenda agenda) {
+        if (due.isAfter(now)) {
+            return;
+        }
+        if (!isUnderWay()) {
+            services = Stream.concat(
+                            view.services().all().stream().map(Service::id),
+                            view.servicesWithTasks()
+                                    .filter(id -> view.services().find(id).isEmpty()))
+                    .toList()
+                    .iterator();
+        }
+        for (int looks = 0; isUnderWay() && looks < limits.sweepTasks(); looks++) {
+            if (tasks.hasNext()) {
+                agenda.wake(tasks.next());
+                continue;
+            }
+            Id<Service> next = services.next();
+            Collection<Task> ofService = view.tasksOf(next);
+            // Only the whole of a job or a global service shows what it lacks.
+            boolean hasParts = view.services()
+                    .find(next)
+                    .filter(service -> !(service.spec().mode() instanceof Mode.Replicated))
+                    .isEmpty();
+            if (hasParts && ofService.size() > limits.sweepTasks()) {
+                tasks = ofService.iterator();
+            } else {
+                agenda.wake(next);
+                looks += ofService.size();
+            }
+        }
+        due = now.plus(isUnderWay() ? PAUSE : limits.sweep());
+    }
+
+    private boolean isUnderWay() {
+        return tasks.hasNext() || services.hasNext();
+    }
+
+    /// When the next turn is needed.
+    Instant wakeAt() {
+        return due;
+    }
+}

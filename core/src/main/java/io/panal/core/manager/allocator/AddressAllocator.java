@@ -1,0 +1,199 @@
+package io.panal.core.manager.allocator;
+
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Ipv6Subnet;
+import io.panal.core.model.Network;
+import io.panal.core.model.SlotAddress;
+import io.panal.core.store.AddressLeases;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Allocates addresses in networks. An address is free if no object in the turn's draft has it, so callers must
+/// add each address to the draft before they request the next one in the same network.
+final class AddressAllocator {
+    /// The addresses of one subnet.
+    ///
+    /// @param pool the part of the subnet from which addresses are allocated
+    /// @param reserved addresses in the pool that are never allocated
+    private record AddressRange(Id<Network> network, Subnet subnet, Subnet pool, NavigableSet<Long> reserved) {
+        static AddressRange of(Id<Network> network, Subnet subnet, Subnet asked) {
+            boolean isPart = subnet.contains(asked.base()) && asked.bits() >= subnet.bits();
+            return new AddressRange(network, subnet, isPart ? asked : subnet, new TreeSet<>());
+        }
+
+        void reserve(long address) {
+            if (pool.contains(address)) {
+                reserved.add(address);
+            }
+        }
+
+        private long last() {
+            return pool.base() + pool.size() - 1;
+        }
+
+        long capacity() {
+            return pool.size() - reserved.size();
+        }
+
+        long given(AddressLeases leases) {
+            return leases.count(network, pool.base(), last());
+        }
+
+        boolean isFree(long address, AddressLeases leases) {
+            return pool.contains(address) && !reserved.contains(address) && !leases.isTaken(network, address);
+        }
+
+        /// The next free address after the last allocated one. An address that has just become free is not
+        /// reused immediately, because others may still send packets to its former owner.
+        Optional<String> free(AddressLeases leases) {
+            OptionalLong latest = leases.latest(network, pool.base(), last());
+            OptionalLong found = free(latest.isPresent() ? latest.getAsLong() + 1 : pool.base(), leases);
+            found = found.isPresent() ? found : free(pool.base(), leases);
+            return found.isPresent() ? Optional.of(shown(found.getAsLong())) : Optional.empty();
+        }
+
+        private OptionalLong free(long from, AddressLeases leases) {
+            OptionalLong found = leases.free(network, from, last());
+            while (found.isPresent() && reserved.contains(found.getAsLong())) {
+                found = leases.free(network, found.getAsLong() + 1, last());
+            }
+            return found;
+        }
+
+        String shown(long address) {
+            return Subnet.text(address) + "/" + subnet.bits();
+        }
+    }
+
+    /// @param ipv6 subnets in which every owner of an IPv4 address also has an address
+    private record AddressSpace(List<AddressRange> ranges, List<Ipv6Subnet> ipv6) {
+        static final AddressSpace NONE = new AddressSpace(List.of(), List.of());
+
+        /// Reserves the first and last address, the gateway and the auxiliary addresses.
+        static AddressSpace of(Id<Network> network, List<Network.Subnet> subnets) {
+            List<AddressRange> ranges = subnets.stream()
+                    .flatMap(
+                            given -> Subnet.parse(given.subnet()).stream().map(subnet -> range(network, given, subnet)))
+                    .toList();
+            List<Ipv6Subnet> ipv6 = subnets.stream()
+                    .flatMap(given -> Ipv6Subnet.parse(given.subnet()).stream())
+                    .toList();
+            for (Network.Subnet given : subnets) {
+                for (Ipv6Subnet wide : ipv6) {
+                    kept(given)
+                            .flatMap(text -> wide.ipv4Of(text).stream())
+                            .forEach(number -> ranges.forEach(range -> range.reserve(number)));
+                }
+            }
+            return new AddressSpace(ranges, ipv6);
+        }
+
+        private static AddressRange range(Id<Network> network, Network.Subnet given, Subnet subnet) {
+            AddressRange range =
+                    AddressRange.of(network, subnet, Subnet.parse(given.ipRange()).orElse(subnet));
+            range.reserve(subnet.base());
+            range.reserve(subnet.base() + subnet.size() - 1);
+            kept(given).flatMap(text -> Subnet.address(text).stream()).forEach(range::reserve);
+            return range;
+        }
+
+        private static Stream<String> kept(Network.Subnet given) {
+            return Stream.concat(Stream.of(given.gateway()), given.auxiliaryAddresses().values().stream());
+        }
+
+        List<String> all(String given) {
+            List<String> all = new ArrayList<>(List.of(given));
+            for (Ipv6Subnet wide : ipv6) {
+                Subnet.address(given).ifPresent(number -> all.add(wide.addressOf(number) + "/" + wide.bits()));
+            }
+            return all;
+        }
+    }
+
+    private final Turn turn;
+    private final NavigableMap<Id<Network>, AddressSpace> spaces = new TreeMap<>();
+    private final NavigableMap<Id<Network>, Long> idleReservations = new TreeMap<>();
+
+    AddressAllocator(Turn turn) {
+        this.turn = turn;
+    }
+
+    private AddressSpace space(Id<Network> id) {
+        Optional<Network.Allocation> allocation =
+                turn.view().networks().find(id).flatMap(Network::allocation);
+        return allocation
+                .map(given -> spaces.computeIfAbsent(id, _ -> AddressSpace.of(id, given.subnets())))
+                .orElse(AddressSpace.NONE);
+    }
+
+    private AddressLeases leases() {
+        return turn.view().leases();
+    }
+
+    /// Returns a free address with its prefix length; empty if the network is full or has no subnet yet. Adds
+    /// a subnet to a full network that [grows][SubnetPools#grows].
+    Optional<String> give(Id<Network> network) {
+        Optional<Network> growing = turn.view().networks().find(network).filter(SubnetPools::grows);
+        List<AddressRange> ranges = space(network).ranges();
+        // The newest subnet has the most room.
+        Optional<String> free = (growing.isPresent() ? ranges.reversed() : ranges)
+                .stream().flatMap(range -> range.free(leases()).stream()).findFirst();
+        Optional<Network> grown =
+                free.isEmpty() ? growing.flatMap(full -> SubnetPools.grown(full, turn.view())) : Optional.empty();
+        if (grown.isEmpty()) {
+            return free;
+        }
+        turn.put(grown.get());
+        spaces.remove(network);
+        return give(network);
+    }
+
+    /// Returns the requested IPv4 address and its IPv6 address, like [#giveAll].
+    ///
+    /// @return empty if the address is in use or cannot be allocated in this network
+    Optional<List<String>> giveThis(Id<Network> network, String asked) {
+        AddressSpace space = space(network);
+        return Subnet.address(asked)
+                .flatMap(number -> space.ranges().stream()
+                        .filter(range -> range.isFree(number, leases()))
+                        .findFirst()
+                        .map(range -> space.all(range.shown(number))));
+    }
+
+    /// Returns a free address of each family that the network has, with prefix lengths, IPv4 first.
+    ///
+    /// @return empty in the same cases as [#give]
+    Optional<List<String>> giveAll(Id<Network> network) {
+        return give(network).map(space(network)::all);
+    }
+
+    /// Returns a reserved address together with its IPv6 addresses.
+    List<String> withIpv6(SlotAddress reserved) {
+        return space(reserved.network()).all(reserved.address());
+    }
+
+    /// How many addresses of a network are in use, for the message that it is full.
+    String use(Id<Network> network) {
+        List<AddressRange> ranges = space(network).ranges();
+        long idle = idleReservations.computeIfAbsent(network, _ -> SlotAddresses.countIdle(network, turn.view()));
+        String remedy = idle == 0
+                ? ""
+                : ", %d of them by stopped slots with pinned volumes: remove their services or volumes, or use a larger subnet"
+                        .formatted(idle);
+        return "%d of %d are in use%s"
+                .formatted(
+                        ranges.stream()
+                                .mapToLong(range -> range.given(leases()))
+                                .sum(),
+                        ranges.stream().mapToLong(AddressRange::capacity).sum(),
+                        remedy);
+    }
+}

@@ -1,0 +1,187 @@
+package io.panal.core.manager.control;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Stored;
+import io.panal.core.store.Kind;
+import io.panal.core.store.Table;
+import io.panal.core.store.View;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Decides whether a command can be repeated after the leader was lost, and what its result was.
+///
+/// The sender chooses the ids, and updates name the version on which they are based. Therefore the second
+/// execution of a command is refused, and the state shows whether the first one succeeded.
+public final class CommandRetries {
+    /// The result of a repeated command if nothing shows whether the first attempt succeeded. The refusal of the
+    /// second attempt would tell the client that nothing has happened.
+    public static final Response UNKNOWN = new Response.Unavailable(
+            "the swarm's leader changed during this request, so it may or may not have been carried out: inspect the object before you repeat it");
+
+    private CommandRetries() {}
+
+    /// Whether a second attempt does no harm if the first one succeeded.
+    public static boolean isHarmless(Command command) {
+        return switch (command) {
+            case Command.CreateService _,
+                    Command.UpdateService _,
+                    Command.RemoveService _,
+                    Command.RebalanceServices _,
+                    Command.CreateNetwork _,
+                    Command.RemoveNetwork _,
+                    Command.HostGuest _,
+                    Command.DropGuests _,
+                    Command.CreateSecret _,
+                    Command.UpdateSecret _,
+                    Command.RemoveSecret _,
+                    Command.CreateConfig _,
+                    Command.UpdateConfig _,
+                    Command.RemoveConfig _,
+                    Command.UpdateNode _,
+                    Command.PutUser _,
+                    Command.PutUserAuthority _,
+                    Command.RemoveNode _ -> true;
+            case Command.OfUser asked -> isHarmless(asked.command());
+            case Command.ChangeVolume(String _, VolumeRequest request) ->
+                switch (request) {
+                    case VolumeRequest.Move _,
+                            VolumeRequest.Restore _,
+                            VolumeRequest.BackUp _,
+                            VolumeRequest.Verify _,
+                            VolumeRequest.TakeOver _,
+                            VolumeRequest.Carried _,
+                            VolumeRequest.Adopt _ -> true;
+                    case VolumeRequest.Cancel _, VolumeRequest.Forget _, VolumeRequest.Remove _ -> false;
+                };
+            case Command.CreateCluster _,
+                    Command.ForceNewCluster _,
+                    Command.UpdateCluster _,
+                    Command.AdmitNode _,
+                    Command.EnlistMember _,
+                    Command.PartNode _,
+                    Command.AnnounceStop _,
+                    Command.FarewellNode _,
+                    Command.CreateIssuer _,
+                    Command.AddAddress _,
+                    Command.RemoveAddress _,
+                    Command.RollBackStack _,
+                    Command.StoreCertificates _ -> false;
+        };
+    }
+
+    /// Refuses to create an object that the first attempt created and a user has removed since.
+    static Optional<Response> refusal(Command command, View view) {
+        boolean isRemoved = switch (command) {
+            case Command.CreateService created -> view.isRemoved(Kind.SERVICE, created.id());
+            case Command.CreateNetwork created ->
+                view.isRemoved(Kind.NETWORK, created.id())
+                        || view.networks()
+                                .find(created.id())
+                                .filter(Network::departing)
+                                .isPresent();
+            case Command.CreateSecret created -> view.isRemoved(Kind.SECRET, created.id());
+            case Command.CreateConfig created -> view.isRemoved(Kind.CONFIG, created.id());
+            default -> false;
+        };
+        return isRemoved ? Optional.of(Responses.exists("it was created before, and then removed")) : Optional.empty();
+    }
+
+    /// The result of a command that was sent more than once.
+    ///
+    /// @param last the answer to the last attempt; the result of an earlier one is unknown
+    /// @param now a state that is at least as new as this answer
+    public static Response settled(Command command, Response last, View now) {
+        return switch (command) {
+            case Command.CreateService created -> made(last, now, Kind.SERVICE, created.id());
+            case Command.CreateNetwork created -> made(last, now, Kind.NETWORK, created.id());
+            case Command.CreateSecret created -> made(last, now, Kind.SECRET, created.id());
+            case Command.CreateConfig created -> made(last, now, Kind.CONFIG, created.id());
+            case Command.RemoveService removed -> gone(last, removed.id(), now);
+            case Command.RemoveNetwork removed -> gone(last, removed.id(), now);
+            case Command.RemoveSecret removed -> gone(last, removed.id(), now);
+            case Command.RemoveConfig removed -> gone(last, removed.id(), now);
+            case Command.RemoveNode removed -> gone(last, removed.id(), now);
+            case Command.UpdateService changed ->
+                changed(
+                        last,
+                        now.services(),
+                        changed.id(),
+                        // A rollback's command contains the spec that the service should leave.
+                        found -> changed.rollback()
+                                ? found.previousSpec()
+                                        .filter(previous ->
+                                                previous.equals(changed.spec().withScaledCount(previous.replicas())))
+                                        .isPresent()
+                                : found.spec()
+                                        .equals(changed.spec()
+                                                .withScaledCount(found.spec().replicas())));
+            case Command.UpdateNode changed ->
+                changed(last, now.nodes(), changed.id(), found -> found.spec().equals(changed.spec()));
+            case Command.UpdateSecret changed ->
+                changed(
+                        last,
+                        now.secrets(),
+                        changed.id(),
+                        found -> found.spec().labels().equals(changed.labels()));
+            case Command.UpdateConfig changed ->
+                changed(
+                        last,
+                        now.configs(),
+                        changed.id(),
+                        found -> found.spec().labels().equals(changed.labels()));
+            case Command.OfUser asked -> settled(asked.command(), last, now);
+            case Command.PutUser put ->
+                changed(
+                        last,
+                        now.users(),
+                        put.user().id(),
+                        found -> found.equals(put.user().stamped(found.meta())));
+            case Command.HostGuest _,
+                    Command.ChangeVolume _,
+                    Command.PutUserAuthority _,
+                    Command.RebalanceServices _,
+                    Command.DropGuests _,
+                    Command.CreateCluster _,
+                    Command.ForceNewCluster _,
+                    Command.UpdateCluster _,
+                    Command.AdmitNode _,
+                    Command.EnlistMember _,
+                    Command.PartNode _,
+                    Command.AnnounceStop _,
+                    Command.FarewellNode _,
+                    Command.CreateIssuer _,
+                    Command.AddAddress _,
+                    Command.RemoveAddress _,
+                    Command.RollBackStack _,
+                    Command.StoreCertificates _ -> last;
+        };
+    }
+
+    private static <T extends Stored<T>> Response made(Response last, View now, Kind<T> kind, Id<T> id) {
+        if (last instanceof Response.Conflict && now.isRemoved(kind, id)) {
+            return Responses.done(id, now.version());
+        }
+        Optional<T> found = now.table(kind).find(id);
+        boolean exists = last instanceof Response.Conflict || last instanceof Response.NameTaken;
+ return exists && found.isPresent()
+                ? Responses.done(id, found.get().meta().version().index())
+                : last;
+    }
+
+    private static Response gone(Response last, Id<?> id, View now) {
+        return last instanceof Response.Missing ? Responses.done(id, now.version()) : last;
+    }
+
+    private static <T extends Stored<T>> Response changed(
+            Response last, Table<T> objects, Id<T> id, Predicate<T> isAsAsked) {
+        Optional<T> found = objects.find(id).filter(isAsAsked);
+        if (!(last instanceof Response.OutOfSequence)) {
+            return last;
+        }
+        // The first attempt may have succeeded, and another update followed it.
+        return found.isPresent()
+                ? Responses.done(id, found.get().meta().version().index())
+                : UNKNOWN;
+    }
+}

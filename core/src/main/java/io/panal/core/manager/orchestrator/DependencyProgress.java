@@ -1,0 +1,103 @@
+package io.panal.core.manager.orchestrator;
+
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceExtensions.Condition;
+import io.panal.core.model.ServiceSpec.Mode;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskSpec.RestartPolicy;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.store.View;
+import java.util.List;
+import java.util.Optional;
+
+/// The progress of a service with its present spec, for services that depend on it.
+///
+/// If a task has a health check, it counts as running only after the check has succeeded.
+///
+/// @param desired tasks that should run, or complete in a job
+/// @param together tasks that must start before the service counts as started; one is enough for a job
+/// @param started how many of them have started, healthy or not
+/// @param completed tasks that succeeded and will not start again
+/// @param failure why the last failed task failed
+/// @param isEndless whether tasks start again after success
+record DependencyProgress(
+        long desired,
+        long together,
+        long started,
+        long running,
+        long completed,
+        Optional<String> failure,
+        boolean isEndless) {
+    static DependencyProgress of(Service service, View view) {
+        OutdatedTasks outdated = new OutdatedTasks(view, service);
+        List<Slot> slots = Slot.of(view.tasksOf(service.id()).stream()
+                        .filter(task -> task.origin().jobIteration() == Jobs.iteration(service))
+                        .filter(task -> Jobs.isJob(service) || !outdated.is(task))
+                        .toList())
+                .values()
+                .stream()
+                .toList();
+        long desired = switch (service.spec().mode()) {
+            case Mode.Replicated replicated -> replicated.count();
+            // No node may take it yet: one task is awaited all the same.
+            case Mode.Global _ ->
+                Math.max(1, GlobalOrchestrator.eligible(service, view.nodes().all(), view).size());
+            case Mode.ReplicatedJob job -> Jobs.total(job);
+            case Mode.GlobalJob _ -> Math.max(1, slots.size());
+        };
+        return new DependencyProgress(
+                desired,
+                Jobs.isJob(service) ? Math.min(1, desired) : desired,
+                slots.stream()
+                        .map(slot -> slot.newest().status())
+                        .filter(DependencyProgress::hasStarted)
+                        .count(),
+                count(slots, TaskState.RUNNING),
+                count(slots, TaskState.COMPLETE),
+                slots.stream()
+                        .flatMap(slot -> slot.tasks().stream())
+                        .filter(DependencyProgress::hasFailed)
+                        .reduce((_, last) -> last)
+                        .map(task -> task.status().err()),
+                !Jobs.isJob(service)
+                        && service.spec().taskTemplate().restart().condition().orElse(RestartPolicy.Condition.ANY)
+                                == RestartPolicy.Condition.ANY);
+    }
+
+    private static long count(List<Slot> slots, TaskState state) {
+        return slots.stream()
+                .filter(slot -> slot.newest().status().state() == state)
+                .count();
+    }
+
+    private static boolean hasStarted(TaskStatus status) {
+        return status.state() == TaskState.RUNNING
+                || status.state() == TaskState.COMPLETE
+                || (status.state() == TaskState.STARTING && status.hasProcess());
+    }
+
+    private static boolean hasFailed(Task task) {
+        return task.status().state() == TaskState.FAILED || task.status().state() == TaskState.REJECTED;
+    }
+
+    /// What is missing for a condition, as the rest of a sentence that begins with the service's name.
+    Optional<String> missing(Condition condition) {
+        return switch (condition) {
+            case SERVICE_STARTED -> missing("to start", started, together);
+            case SERVICE_HEALTHY -> missing("to be healthy", running, together);
+            case SERVICE_COMPLETED_SUCCESSFULLY ->
+                isEndless
+                        ? Optional.of("to complete, which it never does: its restart policy is \"any\"")
+                        : missing("to complete", completed, desired);
+        };
+    }
+
+    private Optional<String> missing(String what, long done, long all) {
+        if (done >= all) {
+            return Optional.empty();
+        }
+        String ended = failure.map(reason -> "; one has failed: " + reason).orElse("");
+        return Optional.of("%s: %d of %d tasks%s".formatted(what, done, all, ended));
+    }
+}

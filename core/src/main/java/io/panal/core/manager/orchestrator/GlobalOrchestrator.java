@@ -1,0 +1,85 @@
+package io.panal.core.manager.orchestrator;
+
+import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.manager.scheduler.Filters;
+import io.panal.core.manager.turn.Plan;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Node;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
+import io.panal.core.model.TaskState;
+import io.panal.core.store.View;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+
+/// Keeps one task of a global service on each suitable node.
+///
+/// [Restarts] stops tasks on nodes that are gone, down or drained. This class stops tasks on nodes that the
+/// service's present constraints exclude.
+final class GlobalOrchestrator {
+    private GlobalOrchestrator() {}
+
+    /// @param slots the slots on `nodes`
+    static Plan reconcile(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, Turn turn) {
+        Restarts restarts = new Restarts(turn.view(), turn);
+        Plan.Builder plan = turn.plan();
+        giveUpExcluded(service, slots.values(), turn, plan);
+        for (Node node : eligible(service, nodes, turn.view())) {
+            Slot.Key key = Slot.Key.on(node);
+            Optional<Slot> slot = Optional.ofNullable(slots.get(key));
+            if (slot.filter(known -> isServed(known, restarts)).isPresent() || !plan.hasRoom()) {
+                continue;
+            }
+            plan.put(Tasks.inSlot(turn, service, key, slot.isEmpty() ? TaskState.RUNNING : TaskState.READY));
+        }
+        return plan.plan();
+    }
+
+    private static void giveUpExcluded(Service service, Collection<Slot> slots, Turn turn, Plan.Builder plan) {
+        View view = turn.view();
+        var budget = DisruptionBudget.of(service, turn);
+        Revision revision = view.revisions().require(service.revision());
+        List<Constraint> constraints = Constraint.of(revision.spec());
+        for (Slot slot : slots) {
+            boolean isExcluded = slot.place()
+                    .flatMap(at -> view.nodes().find(at))
+                    .filter(node -> !Constraint.allMatch(constraints, node) || !Filters.runsOn(revision.spec(), node))
+                    .isPresent();
+            if (isExcluded && !slot.desired().stream().allMatch(budget::take)) {
+                plan.askAt(DisruptionBudget.retryAt(turn));
+            } else if (isExcluded && plan.hasRoom()) {
+                slot.desired().forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
+            }
+        }
+    }
+
+    /// The slots that an update may fill: those of suitable nodes.
+    static List<Slot> open(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, View view) {
+        return eligible(service, nodes, view).stream()
+                .flatMap(node -> Optional.ofNullable(slots.get(Slot.Key.on(node))).stream())
+                .toList();
+    }
+
+    /// Whether the node has a task, or had one that ended and needs no replacement.
+    static boolean isServed(Slot slot, Restarts restarts) {
+        boolean endedByItself = switch (slot.newest().status().state()) {
+            case COMPLETE, FAILED, REJECTED -> true;
+            case NEW, PENDING, ASSIGNED, ACCEPTED, PREPARING, READY, STARTING, RUNNING -> false;
+            case SHUTDOWN, REMOVE, ORPHANED -> false;
+        };
+        return !slot.desired().isEmpty() || (endedByItself && !restarts.allows(slot.newest()));
+    }
+
+    static List<Node> eligible(Service service, Collection<Node> nodes, View view) {
+        Revision revision = view.revisions().require(service.revision());
+        List<Constraint> constraints = Constraint.of(revision.spec());
+        return nodes.stream()
+                .filter(Filters::takesTasks)
+                .filter(node -> Constraint.allMatch(constraints, node))
+                .filter(node -> Filters.runsOn(revision.spec(), node))
+                .toList();
+    }
+}

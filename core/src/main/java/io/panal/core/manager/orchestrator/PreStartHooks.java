@@ -1,0 +1,108 @@
+package io.panal.core.manager.orchestrator;
+
+import io.panal.core.manager.turn.Plan;
+import io.panal.core.model.Id;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceExtensions.Hook;
+import io.panal.core.model.ServiceExtensions.Hooks;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskExtensions;
+import io.panal.core.store.View;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Handles commands that run once for a service before any task of a revision starts. The first task runs them,
+/// and the other tasks wait until the first one is running.
+public final class PreStartHooks {
+    private static final String REASON = "waits for the pre_start commands of its service";
+
+    private final View view;
+    private final NavigableMap<Task.Origin, Optional<Id<Task>>> firsts = new TreeMap<>(Dependencies.BY_RUN);
+
+    /// When the first task of each run began to run.
+    private final NavigableMap<Task.Origin, Instant> beginnings = new TreeMap<>(Dependencies.BY_RUN);
+
+    /// Remembers what it has read of this one state.
+    public PreStartHooks(View view) {
+        this.view = view;
+    }
+
+    /// Why a task must not get a node yet; empty if it may.
+    Optional<String> awaited(Task task) {
+        return firsts.computeIfAbsent(task.origin(), this::first)
+                .filter(first -> !first.equals(task.id()))
+                .map(_ -> REASON);
+    }
+
+    private static boolean isDue(Revision revision) {
+        return !revision.isPrepared()
+                && revision.extensions().stream()
+                        .flatMap(settings -> settings.hooks().preStart().stream())
+                        .anyMatch(hook -> !hook.perReplica());
+    }
+
+    /// Notes in the revision that its commands have run and its [Dependencies] were met, before the tasks that
+    /// show this are deleted.
+    static void remember(Service service, View view, Plan.Builder plan) {
+        Revision revision = view.revisions().require(service.revision());
+        boolean hasWaited = !revision.isPrepared()
+                && !service.spec().extensions().dependsOn().isEmpty()
+                && service.spec().scalePolicy().isPresent();
+        if ((isDue(revision) || hasWaited)
+                && plan.hasRoom()
+                && view.tasksFrom(revision.id()).stream()
+                        .anyMatch(task -> task.pace().runningSince().isPresent())) {
+            plan.put(revision.prepared());
+        }
+    }
+
+    /// The only task that may start; empty if all may.
+    private Optional<Id<Task>> first(Task.Origin run) {
+        if (!isDue(view.revisions().require(run.revision()))) {
+            return Optional.empty();
+        }
+        List<Task> all = view.tasksFrom(run.revision()).stream()
+                .filter(task -> task.origin().jobIteration() == run.jobIteration())
+                .toList();
+        return all.stream().anyMatch(task -> task.pace().runningSince().isPresent())
+                ? Optional.empty()
+                : all.stream()
+                        .filter(Task::isLive)
+                        // If there is no suitable node for a task, another one may be the first.
+                        .min(Comparator.comparing((Task task) -> !task.isAssigned())
+                                .thenComparing(task -> !task.status().err().isEmpty() && !Dependencies.isTold(task))
+                                .thenComparing(Task::id))
+                        .map(Task::id);
+    }
+
+    /// The settings for a task's node, without the commands that another task of the revision has already run.
+    public Optional<TaskExtensions> of(Task task) {
+        return view.revisionOf(task).extensions().map(extensions -> {
+            boolean isAny = extensions.hooks().preStart().stream().anyMatch(hook -> !hook.perReplica());
+            return isAny && (view.revisionOf(task).isPrepared() || !isFirst(task))
+                    ? new TaskExtensions(ofEach(extensions.hooks()), extensions.host())
+                    : extensions;
+        });
+    }
+
+    private boolean isFirst(Task task) {
+        Instant earliest = beginnings.computeIfAbsent(
+                task.origin(),
+                run -> view.tasksFrom(run.revision()).stream()
+                        .filter(other -> other.origin().jobIteration() == run.jobIteration())
+                        .flatMap(other -> other.pace().runningSince().stream())
+                        .min(Comparator.naturalOrder())
+                        .orElse(Instant.MAX));
+        return !earliest.isBefore(task.pace().runningSince().orElse(Instant.MAX));
+    }
+
+    private static Hooks ofEach(Hooks hooks) {
+        return hooks.startingWith(
+                hooks.preStart().stream().filter(Hook::perReplica).toList());
+    }
+}

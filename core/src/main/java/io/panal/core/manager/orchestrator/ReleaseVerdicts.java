@@ -1,0 +1,253 @@
+package io.panal.core.manager.orchestrator;
+
+import io.panal.core.access.Stacks;
+import io.panal.core.manager.turn.DeferredWork;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.StackRecord.Outcome;
+import io.panal.core.model.StackRecord.Member;
+import io.panal.core.model.StackRecord.StackRelease;
+import io.panal.core.model.StackRecord.Verdict;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.store.Kind;
+import io.panal.core.store.StackHistory;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Judges the releases of stacks. It reads only those whose verdict is open.
+public final class ReleaseVerdicts {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final int TASKS_PER_INTERVAL = 5_000;
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+
+    /// For so long a failed release can still succeed: its tasks may only have crashed until their database ran.
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofHours(1);
+
+    private static final int CRASH_LOOP = 3;
+    private static final Outcome SUCCESS = new Outcome(Verdict.SUCCEEDED, "", "", false);
+
+    private Instant due = Instant.EPOCH;
+    /// The releases of deployers' stacks whose poll is due.
+    private final DeferredWork<Id<Revision>> deferred = new DeferredWork<>();
+
+    /// Verdicts that judge a release only when one of its updates ends.
+    public static ReleaseVerdicts withoutPolling() {
+        var verdicts = new ReleaseVerdicts();
+        verdicts.due = Instant.MAX;
+        return verdicts;
+    }
+
+    public Optional<Instant> wakeAt(View view) {
+        return view.openReleases().isEmpty()
+                ? Optional.empty()
+                : Optional.of(due.isBefore(deferred.wakeAt()) ? due : deferred.wakeAt());
+    }
+
+    /// @param examined the services of this turn. The next turn may overwrite the reason of a rollback
+    public void reconcile(Turn turn, List<Id<Service>> examined) {
+        View view = turn.view();
+        if (view.openReleases().isEmpty()) {
+            return;
+        }
+        Set<String> ended = examined.stream()
+                .flatMap(id -> view.services().find(id).stream())
+                .filter(service ->
+                        turn.draft().changes(service) && service.updateStatus().isPresent())
+                .filter(service -> service.isRolledBack() || !Updater.isUnderWay(service))
+                .map(service -> Stacks.of(service, view))
+                .collect(Collectors.toCollection(TreeSet::new));
+        boolean isDue = !due.isAfter(turn.now());
+        long tasks = 0;
+        for (Revision carrier : view.openReleases()) {
+            StackRelease release = carrier.release().orElseThrow();
+            String stack = release.origin().stack();
+            if ((isDue && !turn.isFull()) || ended.contains(stack)) {
+                if (ended.contains(stack) || view.inStack(Kind.USER, stack).isEmpty()) {
+                    judge(release, view, turn);
+                } else {
+                    deferred.add(stack, carrier.id());
+                }
+                tasks += view.servicesOfStack(stack).stream()
+                        .mapToLong(service -> view.countOf(service.id()).live())
+                        .sum();
+            }
+        }
+        deferred.run(
+                turn,
+                carrier -> turn.view()
+                        .revisions()
+                        .find(carrier)
+                        .flatMap(Revision::release)
+                        .filter(release -> release.judgement().isOpen())
+                        .ifPresent(release -> judge(release, turn.view(), turn)));
+        if (isDue) {
+            due = turn.now().plus(POLL_INTERVAL.multipliedBy(1 + tasks / TASKS_PER_INTERVAL));
+        }
+    }
+
+    private static void judge(StackRelease release, View view, Turn turn) {
+        var writer = new HistoryWriter(release.origin().stack(), turn);
+        if (view.servicesOfStack(writer.stack()).isEmpty()
+                && hasLasted(release.origin().at(), START_TIMEOUT, turn)) {
+            writer.erase();
+            return;
+        }
+        Outcome next = of(release, view, turn);
+        if (next.verdict() == Verdict.FAILED && hasLasted(release.origin().at(), RECOVERY_TIMEOUT, turn)) {
+            next = next.closed();
+        }
+        if (next.verdict() != release.judgement().verdict() || !next.isOpen()) {
+            writer.put(release.withJudgement(next));
+        }
+    }
+
+    static Outcome of(StackRelease release, View view, Turn turn) {
+        Optional<Turn.Suspect> suspect = turn.suspect();
+        var history = new StackHistory(release.origin().stack(), view);
+        List<Outcome> all = new ArrayList<>();
+        release.refused().forEach(name -> all.add(failure(name, "the swarm has refused its change")));
+        release.services()
+                .forEach((name, id) -> all.add(view.serviceNamed(name)
+                        .filter(service -> Stacks.of(service, view).equals(history.stack()))
+                        .flatMap(service -> of(service, history.find(id, Member.class), release, view, turn))
+                        .orElseGet(() -> overtaken(release, name))));
+        suspect.ifPresentOrElse(turn::worksFor, turn::worksForAll);
+        return all.stream().min(Comparator.comparing(Outcome::verdict)).orElse(Outcome.PENDING);
+    }
+
+    /// A repair by hand does not make a release good.
+    private static Outcome overtaken(StackRelease release, String service) {
+        return release.judgement().verdict() == Verdict.FAILED
+                ? release.judgement().closed()
+                : new Outcome(Verdict.SUPERSEDED, service, "somebody has changed it meanwhile", false);
+    }
+
+    /// @return empty if the service is no longer that of the release
+    private static Optional<Outcome> of(
+            Service service, Optional<Member> member, StackRelease release, View view, Turn turn) {
+        String name = service.spec().name();
+        if (!turn.attends(service.id())) {
+            return Optional.of(failure(name, "it is set aside"));
+        }
+        boolean isUndone = service.isRolledBack()
+                && service.updateStatus()
+                        .flatMap(Service.UpdateStatus::startedAt)
+                        .filter(at -> !at.isBefore(release.origin().at()))
+                        .isPresent();
+        if (isUndone) {
+            return Optional.of(new Outcome(Verdict.ROLLED_BACK, name, reason(service, view), false));
+        }
+        if (member.filter(recorded ->
+                        !recorded.spec().taskTemplate().equals(service.spec().taskTemplate()))
+                .isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(service.isPaused() ? failure(name, reason(service, view)) : ofTasks(service, view, turn));
+    }
+
+    private static Outcome ofTasks(Service service, View view, Turn turn) {
+        if (service.spec().extensions().schedule().isPresent()) {
+            return SUCCESS;
+        }
+        var outdated = new OutdatedTasks(view, service);
+        List<Task> tasks = view.tasksOf(service.id()).stream()
+                .filter(task -> task.origin().jobIteration() == Jobs.iteration(service))
+                .filter(task -> Jobs.isJob(service) || !outdated.is(task))
+                .toList();
+        List<Outcome> slots = Slot.of(tasks).values().stream()
+                .map(slot -> ofSlot(service, slot, turn))
+                .toList();
+        long desired = service.spec().mode() instanceof ServiceSpec.Mode.Global
+                ? GlobalOrchestrator.eligible(service, view.nodes().all(), view).size()
+                : DependencyProgress.of(service, view).desired();
+        if (!Updater.isUnderWay(service)
+                && slots.stream().filter(SUCCESS::equals).count() >= desired) {
+            return SUCCESS;
+        }
+        boolean isStuck = view.countOf(service.id()).live() == 0
+                && hasLasted(service.meta().updatedAt(), START_TIMEOUT, turn);
+        return slots.stream()
+                .filter(slot -> slot.verdict() == Verdict.FAILED)
+                .findFirst()
+                .orElse(isStuck ? failure(service.spec().name(), "it has no task") : Outcome.PENDING);
+    }
+
+    private static Outcome ofSlot(Service service, Slot slot, Turn turn) {
+        Task task = slot.newest();
+        TaskState state = task.status().state();
+        Optional<Task> ended = slot.tasks().stream().filter(Task::isEnded).reduce((_, last) -> last);
+        boolean isPeriodic = task.desiredState() == TaskState.READY
+                && ended.filter(last -> last.status().state() == TaskState.COMPLETE)
+                        .isPresent()
+                && service.spec()
+                        .taskTemplate()
+                        .restart()
+                        .delay()
+                        .filter(delay -> delay.toSeconds() > 5)
+                        .isPresent();
+        // A client that has waited for the monitoring period must find the verdict.
+        Duration monitor = Updater.monitor(service.spec().updateConfig().orElse(ServiceSpec.DEFAULT_UPDATE))
+                .minus(POLL_INTERVAL);
+        boolean isStable = state == TaskState.RUNNING
+                && task.isDesired()
+                && !Jobs.isJob(service)
+                && task.pace()
+                        .runningSince()
+                        .filter(since -> hasLasted(since, monitor, turn))
+                        .isPresent();
+        if (isStable || isPeriodic || state == TaskState.COMPLETE) {
+            return SUCCESS;
+        }
+        String name = service.spec().name();
+        if (task.pace().crashes() >= CRASH_LOOP || state == TaskState.FAILED || state == TaskState.REJECTED) {
+            return failure(name, "its tasks end" + ended.map(ReleaseVerdicts::error).orElse(""));
+        }
+        return task.isDesired()
+                        && state != TaskState.RUNNING
+                        && hasLasted(task.meta().createdAt(), START_TIMEOUT, turn)
+                ? failure(name, "a task has not started in ten minutes" + error(task))
+                : Outcome.PENDING;
+    }
+
+    private static String reason(Service service, View view) {
+        return failureOfUpdate(service, view)
+                .orElse(service.updateStatus().orElseThrow().message());
+    }
+
+    /// The error of the task that has ended a service's update, as long as that task is stored.
+    public static Optional<String> failureOfUpdate(Service service, View view) {
+        Instant since =
+                service.updateStatus().flatMap(Service.UpdateStatus::startedAt).orElse(Instant.EPOCH);
+        return view.tasksOf(service.id()).stream()
+                .filter(task -> task.origin().revision().equals(service.revision()) != service.isRolledBack())
+                .filter(task -> task.status().state() == TaskState.FAILED
+                        || task.status().state() == TaskState.REJECTED)
+                .filter(task -> !task.meta().updatedAt().isBefore(since))
+                .max(Comparator.comparing(task -> task.meta().createdAt()))
+                .map(task -> "a new task has failed" + error(task));
+    }
+
+    private static String error(Task task) {
+        return task.status().err().isEmpty() ? "" : ": " + task.status().err();
+    }
+
+    private static Outcome failure(String service, String cause) {
+        return new Outcome(Verdict.FAILED, service, cause, true);
+    }
+
+    private static boolean hasLasted(Instant stamp, Duration time, Turn turn) {
+        return !turn.dated(stamp).plus(time).isAfter(turn.now());
+    }
+}

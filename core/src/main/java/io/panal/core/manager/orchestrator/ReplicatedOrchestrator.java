@@ -1,0 +1,84 @@
+package io.panal.core.manager.orchestrator;
+
+import io.panal.core.manager.turn.Plan;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.Kind;
+import io.panal.core.store.UsedNumbers;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/// Keeps as many slots as a service has replicas.
+final class ReplicatedOrchestrator {
+    private record RankedSlot(Slot slot, boolean idle, int copy) {}
+
+    /// The last tasks in this order are removed first: those that are not running, then those on nodes with many
+    /// tasks of the service.
+    private static final Comparator<RankedSlot> BY_WORTH = Comparator.comparing(RankedSlot::idle)
+            .thenComparingInt(RankedSlot::copy)
+            .thenComparing(ranked -> ranked.slot().key());
+
+    private ReplicatedOrchestrator() {}
+
+    static Plan reconcile(Service service, long replicas, Turn turn) {
+        Plan.Builder plan = turn.plan();
+        UsedNumbers taken = turn.view().countOf(service.id()).taken();
+        if (taken.count() < replicas) {
+            open(service, replicas - taken.count(), taken, turn, plan);
+        } else if (taken.count() > replicas) {
+            Collection<Slot> slots = Slot.of(turn.view().tasksOf(service.id())).values();
+            boolean ownVolumes = VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
+                    .anyMatch(use -> use.isOfSlot() || use.isExclusive());
+            // Slots with data of their own are removed from the end, so that no load decides whose data stays in use.
+            List<Slot> surplus = ownVolumes ? slots.stream().skip(replicas).toList() : surplus(slots, replicas);
+            PreStartHooks.remember(service, turn.view(), plan);
+            surplus.forEach(slot -> close(slot.tasks(), plan));
+        }
+        return plan.plan();
+    }
+
+    /// Uses the lowest free slot numbers first, like Swarm.
+    private static void open(Service service, long missing, UsedNumbers taken, Turn turn, Plan.Builder plan) {
+        long number = 0;
+        for (int opened = 0; opened < missing && plan.hasRoom(); opened++) {
+            number = taken.free(number + 1, Integer.MAX_VALUE).orElseThrow();
+            plan.put(Tasks.inSlot(turn, service, Slot.Key.of(Math.toIntExact(number)), TaskState.RUNNING));
+        }
+    }
+
+    private static List<Slot> surplus(Collection<Slot> slots, long replicas) {
+        NavigableMap<String, Integer> copies = new TreeMap<>();
+        List<RankedSlot> ranked = new ArrayList<>();
+        List<Slot> runningFirst = slots.stream()
+                .sorted(Comparator.comparing(slot -> !slot.isRunning()))
+                .toList();
+        for (Slot slot : runningFirst) {
+            int copy = slot.place()
+                    .map(node -> copies.merge(node.value(), 1, Integer::sum))
+                    .orElse(Integer.MAX_VALUE);
+            ranked.add(new RankedSlot(slot, !slot.isRunning(), copy));
+        }
+        return ranked.stream().sorted(BY_WORTH).skip(replicas).map(RankedSlot::slot).toList();
+    }
+
+    /// Stops tasks permanently. Deletes tasks without a node immediately.
+    static void close(Collection<Task> tasks, Plan.Builder plan) {
+        for (Task task : tasks) {
+            if (!plan.hasRoom()) {
+                return;
+            }
+            if (task.isEnded() || !task.isAssigned()) {
+                plan.delete(Kind.TASK, task.id());
+            } else if (task.desiredState() != TaskState.REMOVE) {
+                plan.put(task.withDesiredState(TaskState.REMOVE));
+            }
+        }
+    }
+}

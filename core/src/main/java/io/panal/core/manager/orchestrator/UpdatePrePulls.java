@@ -1,0 +1,110 @@
+package io.panal.core.manager.orchestrator;
+
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.TaskImage;
+import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.manager.scheduler.Filters;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Node;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.store.View;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Which old tasks of an update keep running until their nodes have pulled the new images.
+///
+/// The request is part of the old task's order, and the result part of its status. So a pull needs no port, volume
+/// or reservation, and a new leader knows how far it is.
+public final class UpdatePrePulls {
+    /// The first slots of a large service prove the image, and the others serve while one pulls.
+    private static final int SLOTS_MAX = 32;
+
+    private UpdatePrePulls() {}
+
+    /// What the task's node must pull before the task stops; empty if the update does not wait for that.
+    public static Optional<Assignment.Pull> requested(Task task, Service service, View view) {
+        boolean isAsked = Updater.isUnderWay(service)
+                && task.isLive()
+                && !task.origin().revision().equals(service.revision())
+                && Math.min(task.origin().slot(), service.spec().replicas()) <= SLOTS_MAX
+                && Updater.mayStopFirst(task, service, view);
+        if (!isAsked) {
+            return Optional.empty();
+        }
+        List<TaskImage> present = images(service, view.revisionOf(task));
+        List<TaskImage> missing = images(service, view.revisions().require(service.revision())).stream()
+                .filter(image -> present.stream()
+                        .noneMatch(known -> known.reference().equals(image.reference())
+                                && known.managerDigest().equals(image.managerDigest())))
+                .toList();
+        return missing.isEmpty()
+                        || task.nodeId()
+                                .flatMap(view.nodes()::find)
+                                .filter(node -> mayPull(node, service))
+                                .isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Assignment.Pull(service.updateId(), missing));
+    }
+
+    /// Whether the update waits for the node of a running task, which has reported no result yet.
+    public static boolean isAwaited(Task task, Service service, View view) {
+        return holds(task, service, view) && result(task, service).isEmpty();
+    }
+
+    /// The failure that keeps a running task from being replaced.
+    static Optional<TaskStatus.Pull> failure(Task task, Service service, View view) {
+        return holds(task, service, view)
+                ? result(task, service).filter(pull -> pull.failure().isPresent())
+                : Optional.empty();
+    }
+
+    private static boolean holds(Task task, Service service, View view) {
+        return task.status().state() == TaskState.RUNNING
+                && requested(task, service, view).isPresent();
+    }
+
+    private static Optional<TaskStatus.Pull> result(Task task, Service service) {
+        return task.status().pull().filter(pull -> pull.id().equals(service.updateId()));
+    }
+
+    /// Whether a lost task's successor gets its revision, because the update has paused for lack of the new image.
+    static boolean keepsRevision(Task lost, Service service, View view) {
+        return service.isPaused()
+                && !lost.origin().revision().equals(service.revision())
+                && view.failuresOf(service.revision()).stream()
+                        .anyMatch(task -> task.status().isFailedPull());
+    }
+
+    /// The task that Docker would show after this failure.
+    static Task rejection(Task old, TaskStatus.Pull failure, Service service, Turn turn) {
+        return Tasks.inSlot(turn, service, Slot.Key.of(old), TaskState.SHUTDOWN)
+                .assignedTo(old.nodeId().orElseThrow(), turn.now())
+                .seen(TaskStatus.of(turn.now(), TaskState.REJECTED, "preparing")
+                        .because(TaskStatus.Reason.IMAGE_UNAVAILABLE, failure.error())
+                        .withPull(Optional.of(failure)));
+    }
+
+    /// A node that may not run the new tasks gets neither their images nor their login.
+    private static boolean mayPull(Node node, Service service) {
+        TaskSpec spec = service.spec().taskTemplate();
+        return node.membership().report().filter(Membership.Report::pullsEarly).isPresent()
+                && Constraint.allMatch(Constraint.of(spec), node)
+                && Filters.runsOn(spec, node);
+    }
+
+    private static List<TaskImage> images(Service service, Revision revision) {
+        TaskImage image = TaskImage.of(service, revision);
+        Stream<TaskImage> ofHooks = revision.extensions().stream()
+                .flatMap(extensions -> extensions.hooks().preStart().stream())
+                .filter(hook -> !hook.image().isEmpty())
+                .map(hook -> image.ofHook(hook.image()));
+        return Stream.concat(Stream.of(image), ofHooks).distinct().toList();
+    }
+}

@@ -1,0 +1,42 @@
+package io.panal.core.manager.scheduler;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.stream.Collectors;
+
+/// The reasons why a node cannot accept a task, in the order of the checks, with Docker's words.
+enum NodeRejection {
+    NOT_AVAILABLE("%d %s not available for new tasks"),
+    RESOURCES("insufficient resources on %d %s"),
+    PLUGIN("missing plugin on %d %s"),
+    CONSTRAINTS("scheduling constraints not satisfied on %d %s"),
+    PLATFORM("unsupported platform on %d %s"),
+    HOST_PORT("host-mode port already in use on %d %s"),
+    MAX_REPLICAS("max replicas per node limit exceed"),
+    DAEMON_MEMORY("no daemon memory for more secrets, configs and specs on %d %s");
+
+    private final String words;
+
+    NodeRejection(String words) {
+        this.words = words;
+    }
+
+    private String on(int nodes) {
+        return words.formatted(nodes, nodes == 1 ? "node" : "nodes");
+    }
+
+    /// Returns `no suitable node (insufficient resources on 2 nodes)`, with the most frequent reason first.
+    static String explained(NavigableMap<NodeRejection, Integer> counts) {
+        List<Map.Entry<NodeRejection, Integer>> sorted = counts.entrySet().stream()
+                .sorted(Comparator.comparingInt((Map.Entry<NodeRejection, Integer> entry) -> -entry.getValue())
+                        .thenComparing(Map.Entry::getKey))
+                .toList();
+        return sorted.isEmpty()
+                ? "no suitable node"
+                : sorted.stream()
+                        .map(entry -> entry.getKey().on(entry.getValue()))
+                        .collect(Collectors.joining("; ", "no suitable node (", ")"));
+    }
+}

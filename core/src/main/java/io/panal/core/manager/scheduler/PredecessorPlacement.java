@@ -1,0 +1,60 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.store.Load;
+import io.panal.core.store.Reservation;
+import io.panal.core.store.View;
+import java.util.Comparator;
+import java.util.Optional;
+
+/// Decides whether a new task can only run on the node of its predecessor.
+public final class PredecessorPlacement {
+    private PredecessorPlacement() {}
+
+    /// Whether a task that found no node would fit on its predecessor's node if the predecessor stopped.
+    ///
+    /// Only for tasks that need the same port of the node as the predecessor, because two tasks can never share
+    /// one. Other resources may become free later, and the old task serves until then.
+    public static boolean needsPlaceOf(Task predecessor, Task waiting, View view) {
+        PlacementRequirements need = PlacementRequirements.of(view.revisionOf(waiting));
+        return need.reserved()
+                        .needsPortOf(
+                                Reservation.of(view.revisionOf(predecessor)).ports())
+                && fitsAfter(predecessor, need, view);
+    }
+
+    /// Whether the predecessor's node accepts a task once the predecessor has ended.
+    static boolean fitsAfter(Task predecessor, PlacementRequirements need, View view) {
+        Optional<Node> node = predecessor.nodeId().flatMap(at -> view.nodes().find(at));
+        Reservation held =
+                Reservation.of(view.revisions().require(predecessor.origin().revision()));
+        if (node.isEmpty()) {
+            return false;
+        }
+        Load load = view.loads().of(node.get().id());
+        int replicas = view.loads().share(need.service(), node.get().id());
+        boolean isThere = predecessor.isAssigned() && !predecessor.isEnded();
+        int desired = isThere && predecessor.isDesired() ? 1 : 0;
+        Load without = isThere ? load.moved(held, -1, -desired) : load;
+        return new Candidate(node.get(), without, 0, replicas - desired)
+                .refusal(need)
+                .isEmpty();
+    }
+
+    /// The stopping or stopped task whose node has pulled the images for a service's only task.
+    static Optional<Task> pulledBy(Task waiting, View view) {
+        Optional<Service> service = view.services()
+                .find(waiting.serviceId())
+                .filter(found -> found.spec().replicas() == 1);
+        return service.flatMap(found -> view
+                .tasksIn(found.id(), waiting.origin().slot(), "")
+                .stream()
+                .filter(task -> task.isAssigned() && !task.status().isFailedPull())
+                .max(Comparator.comparing(task -> task.meta().createdAt()))
+                .filter(last -> !last.isDesired()
+                        && last.status().pull().equals(Optional.of(new TaskStatus.Pull(found.updateId(), "")))));
+    }
+}

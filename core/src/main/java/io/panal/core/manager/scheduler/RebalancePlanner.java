@@ -1,0 +1,254 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Rebalance;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import io.panal.core.store.Load;
+import io.panal.core.store.Reservation;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Finds the fewest moves after which tasks are spread as the scheduler would spread new ones.
+///
+/// It first spreads each service over the values of its preferred labels and over the nodes. Then it evens out the
+/// nodes' numbers of tasks, with moves that leave each service as well spread. No task moves twice, and no move
+/// counts on resources that another one frees, because services move at their own pace.
+public final class RebalancePlanner {
+    /// The moves of all services are one entry of the log.
+    private static final int MOST_MOVES = 1_000;
+
+    private static final int MOST_SERVICES = 100;
+
+    private final View view;
+    private final Map<Id<Node>, Load> loads = new TreeMap<>();
+    private final NavigableMap<Id<Service>, List<Rebalance.Move>> moves = new TreeMap<>();
+    private int count;
+
+    /// @param isPartial whether there may be more to move than one rebalance can hold
+    public record Moves(NavigableMap<Id<Service>, List<Rebalance.Move>> byService, boolean isPartial) {}
+
+    /// Where the tasks of one service are, after the moves so far.
+    private final class ServiceLayout {
+        private final PlacementRequirements need;
+        private final NodeSuitability suitability;
+        private final List<String> labels;
+        private final CopyNodes copyNodes;
+        /// Even numbers of tasks are not worth a copy of a volume.
+        private final boolean hasVolumes;
+        private final Map<Id<Node>, Deque<Task>> movable = new TreeMap<>();
+
+        /// The number of tasks in each branch, by [#branch].
+        private final Map<String, Integer> replicas = new TreeMap<>();
+
+        ServiceLayout(Service service, List<Task> tasks) {
+            need = PlacementRequirements.of(view.revisions().require(service.revision()));
+            suitability = new NodeSuitability(view, need);
+            List<Volume> volumes = tasks.stream()
+                    .flatMap(task -> VolumeClaims.of(task, view).stream())
+                    .toList();
+            hasVolumes = !volumes.isEmpty();
+            copyNodes = hasVolumes ? CopyNodes.of(volumes, view) : new CopyNodes(List.of());
+            labels = Spread.labels(need.revision().spec());
+            tasks.forEach(task -> movable.computeIfAbsent(task.nodeId().orElseThrow(), _ -> new ArrayDeque<>())
+                    .add(task));
+            view.loads()
+                    .shares(service.id())
+                    .forEach(share -> view.nodes().find(share.node()).ifPresent(node -> add(node, share.tasks())));
+        }
+
+        /// Names the nodes that have the same values as this one for the labels up to a level; below the last
+        /// label, each node is a branch.
+        String branch(Node node, int level) {
+            return level == labels.size()
+                    ? node.id().value()
+                    : labels.subList(0, level + 1).stream()
+                            .map(label -> "\0" + Spread.value(node, label))
+                            .collect(Collectors.joining());
+        }
+
+        int replicas(Node node, int level) {
+            return replicas.getOrDefault(branch(node, level), 0);
+        }
+
+        void add(Node node, int more) {
+            for (int level = 0; level <= labels.size(); level++) {
+                replicas.merge(branch(node, level), more, Integer::sum);
+            }
+        }
+
+        boolean canGive(Node node) {
+            Deque<Task> tasks = movable.get(node.id());
+            return tasks != null && !tasks.isEmpty();
+        }
+
+        boolean canTake(Node node) {
+            return !node.isImpaired()
+                    && copyNodes.allows(node)
+                    && suitability.hostObstacle(node).isEmpty()
+                    && new Candidate(node, load(node.id()), 0, replicas(node, labels.size()))
+                            .refusal(need)
+                            .isEmpty();
+        }
+
+        /// Nodes in emptier branches come first, from a level downwards.
+        Comparator<Node> emptiest(int level) {
+            Comparator<Node> order = Comparator.comparingInt(node -> replicas(node, level));
+            return level < labels.size()
+                    ? order.thenComparing(emptiest(level + 1))
+                    : order.thenComparingInt(node -> load(node.id()).tasks());
+        }
+
+        boolean staysSpread(Node from, Node to) {
+            return IntStream.rangeClosed(0, labels.size())
+                    .allMatch(level -> branch(from, level).equals(branch(to, level))
+                            || replicas(from, level) > replicas(to, level));
+        }
+    }
+
+    private RebalancePlanner(View view) {
+        this.view = view;
+    }
+
+    /// @param movable the tasks that may move, by their service
+    public static Moves of(NavigableMap<Id<Service>, List<Task>> movable, View view) {
+        var balance = new RebalancePlanner(view);
+        view.services().all().forEach(balance::expect);
+        List<Node> nodes =
+                view.nodes().all().stream().filter(Filters::takesTasks).toList();
+        List<ServiceLayout> layouts = new ArrayList<>();
+        movable.forEach(
+                (id, tasks) -> layouts.add(balance.new ServiceLayout(view.services().require(id), tasks)));
+        // A service with several tasks keeps serving while one moves, so it is asked first.
+        layouts.sort(Comparator.comparingInt(
+                layout -> -view.countOf(layout.need.service()).running()));
+        layouts.stream()
+                .filter(layout -> view.countOf(layout.need.service()).live() > 1)
+                .forEach(layout -> balance.spread(layout, nodes, 0));
+        balance.even(layouts.stream().filter(layout -> !layout.hasVolumes).toList(), nodes);
+        return new Moves(balance.moves, balance.isFull());
+    }
+
+    /// Only spreads one service, whatever else the nodes run.
+    public static List<Rebalance.Move> spreading(Service service, List<Task> movable, View view) {
+        var balance = new RebalancePlanner(view);
+        balance.spread(
+                balance.new ServiceLayout(service, movable),
+                view.nodes().all().stream().filter(Filters::takesTasks).toList(),
+                0);
+        return balance.moves.getOrDefault(service.id(), List.of());
+    }
+
+    /// The node that a waiting task was planned for, if it is the first new task of a slot that moves.
+    static Optional<Node> destination(Task task, Rebalance rebalance, View view) {
+        int slot = task.origin().slot();
+        Optional<Rebalance.Move> planned =
+                rebalance.moves().stream().filter(move -> move.slot() == slot).findFirst();
+        boolean isFirstTry = planned.isPresent()
+                && view.tasksIn(task.serviceId(), slot, "").stream()
+                        .noneMatch(
+                                other -> rebalance.isLater(other) && !other.id().equals(task.id()));
+        return isFirstTry ? view.nodes().find(planned.get().to()) : Optional.empty();
+    }
+
+    /// Counts the moves of an earlier rebalance that have not begun.
+    private void expect(Service service) {
+        service.rebalanceUnderWay()
+                .ifPresent(rebalance -> rebalance.moves().stream()
+                        .filter(move -> view.tasksIn(service.id(), move.slot(), "").stream()
+                                .noneMatch(rebalance::isLater))
+                        .forEach(move ->
+                                shift(move, Reservation.of(view.revisions().require(service.revision())))));
+    }
+
+    private boolean isFull() {
+        return count >= MOST_MOVES || moves.size() >= MOST_SERVICES;
+    }
+
+    private Load load(Id<Node> node) {
+        return loads.computeIfAbsent(node, view.loads()::of);
+    }
+
+    /// Evens out the branches of a level, and then the branches inside each.
+    private void spread(ServiceLayout layout, List<Node> nodes, int level) {
+        while (!isFull()) {
+            Optional<Node> from = nodes.stream().filter(layout::canGive).max(layout.emptiest(level));
+            Optional<Node> to = nodes.stream().filter(layout::canTake).min(layout.emptiest(level));
+            if (from.isEmpty()
+                    || to.isEmpty()
+                    || layout.replicas(from.get(), level) - layout.replicas(to.get(), level) < 2) {
+                break;
+            }
+            move(layout, from.get(), to.get());
+        }
+        if (level < layout.labels.size()) {
+            nodes.stream()
+                    .collect(Collectors.groupingBy(
+                            node -> layout.branch(node, level), TreeMap::new, Collectors.toList()))
+                    .values()
+                    .forEach(part -> spread(layout, part, level + 1));
+        }
+    }
+
+    private void even(List<ServiceLayout> layouts, List<Node> nodes) {
+        Comparator<Node> byTasks =
+                Comparator.comparingInt(node -> load(node.id()).tasks());
+        List<Node> givers = new ArrayList<>(nodes);
+        List<Node> takers = new ArrayList<>(nodes);
+        while (!givers.isEmpty() && !isFull()) {
+            givers.sort(byTasks);
+            takers.sort(byTasks);
+            if (!relieve(givers.getLast(), takers, layouts)) {
+                givers.removeLast();
+            }
+        }
+    }
+
+    /// Moves one task from a node to one that has at least two tasks less.
+    ///
+    /// @param takers the emptiest first
+    /// @return whether there is such a move
+    private boolean relieve(Node from, List<Node> takers, List<ServiceLayout> layouts) {
+        for (Node to : takers) {
+            if (load(from.id()).tasks() - load(to.id()).tasks() < 2) {
+                break;
+            }
+            for (ServiceLayout layout : layouts) {
+                if (layout.canGive(from) && layout.staysSpread(from, to) && layout.canTake(to)) {
+                    move(layout, from, to);
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private void move(ServiceLayout layout, Node from, Node to) {
+        Task task = Objects.requireNonNull(layout.movable.get(from.id())).remove();
+        var move = new Rebalance.Move(task.origin().slot(), task.id(), from.id(), to.id());
+        layout.add(from, -1);
+        layout.add(to, 1);
+        shift(move, layout.need.reserved());
+        moves.computeIfAbsent(task.serviceId(), _ -> new ArrayList<>()).add(move);
+        count++;
+    }
+
+    private void shift(Rebalance.Move move, Reservation reserved) {
+        loads.put(move.from(), load(move.from()).moved(reserved, 0, -1));
+        loads.put(move.to(), load(move.to()).moved(reserved, 1, 1));
+    }
+}

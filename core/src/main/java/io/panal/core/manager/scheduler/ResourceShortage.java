@@ -1,0 +1,42 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.model.Node;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.store.Load;
+import io.panal.core.store.Reservation;
+import java.util.Map;
+import java.util.Optional;
+
+/// A resource of which a node has too little left for a task.
+///
+/// @param kind [#CPU] in billionths of a core, [#MEMORY] in bytes, or the name of a generic resource
+/// @param all the node's total amount
+record ResourceShortage(String kind, long requested, long free, long all) {
+    static final String CPU = "cpu";
+    static final String MEMORY = "memory";
+
+    /// The first resource that does not suffice; empty if all suffice.
+    static Optional<ResourceShortage> of(Reservation requested, Node node, Load load) {
+        TaskSpec.Resources capacity =
+                node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);
+        return lack(CPU, requested.nanoCpus(), load.nanoCpus(), capacity.nanoCpus())
+                .or(() -> lack(MEMORY, requested.memoryBytes(), load.memoryBytes(), capacity.memoryBytes()))
+                .or(() -> {
+                    Map<String, Long> things = Reservation.counted(capacity.genericResources());
+                    return requested.generic().entrySet().stream()
+                            .flatMap(each -> lack(
+                                    each.getKey(),
+                                    each.getValue(),
+                                    load.generic().getOrDefault(each.getKey(), 0L),
+                                    things.getOrDefault(each.getKey(), 0L))
+                                    .stream())
+                            .findFirst();
+                });
+    }
+
+    private static Optional<ResourceShortage> lack(String kind, long requested, long used, long all) {
+        return requested > Math.max(0, all - used)
+                ? Optional.of(new ResourceShortage(kind, requested, all - used, all))
+                : Optional.empty();
+    }
+}

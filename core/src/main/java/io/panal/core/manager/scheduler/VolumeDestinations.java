@@ -1,0 +1,144 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Volume;
+import io.panal.core.store.Load;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// Chooses nodes for volumes, with regard to all services that must run where they are.
+public final class VolumeDestinations {
+    private VolumeDestinations() {}
+
+    /// Why the group's services cannot run on a node; empty if they can.
+    public static Optional<String> refusal(VolumeClaims.Group group, Node node, View view) {
+        String cure =
+                Filters.takesTasks(node) ? ": choose another node, or change the service" : ": choose another node";
+        return obstacle(group, node, view).map(reason -> reason + cure);
+    }
+
+    /// The same without advice.
+    public static Optional<String> obstacle(VolumeClaims.Group group, Node node, View view) {
+        return schedulingObstacle(group, node, view).or(() -> hostObstacle(group, node, view));
+    }
+
+    /// Returns what the host of a node lacks that would otherwise suit the group, and has none of its volumes.
+    public static Optional<String> hostObstacleElsewhere(VolumeClaims.Group group, View view) {
+        List<Volume> volumes = group.volumes(view);
+        return view.nodes().all().stream()
+                .filter(node -> volumes.stream().noneMatch(volume -> volume.isOwnedBy(node.id())))
+                .filter(node -> schedulingObstacle(group, node, view).isEmpty())
+                .flatMap(node -> hostObstacle(group, node, view).stream())
+                .findFirst();
+    }
+
+    /// Says what a node has not checked yet for the group's services, as just after the start of its daemon.
+    public static Optional<String> pendingCheck(VolumeClaims.Group group, Node node, View view) {
+        return group.services().stream()
+                .flatMap(service -> NodeSuitability.forService(service, view).pendingCheck(node).stream())
+                .findFirst()
+                .map(requirement -> "%s has not checked %s yet".formatted(node.hostname(), requirement));
+    }
+
+    /// Returns what a node's host lacks for the group's services, such as a bind source.
+    public static Optional<String> hostObstacle(VolumeClaims.Group group, Node node, View view) {
+        return group.services().stream()
+                .flatMap(
+                        service -> NodeSuitability.forService(service, view)
+                                .hostObstacle(node)
+                                .map(clause -> describe(service, node, clause))
+                                .stream())
+                .findFirst();
+    }
+
+    private static String describe(Service service, Node node, String clause) {
+        return "service %s cannot run on %s, which %s".formatted(service.spec().name(), node.hostname(), clause);
+    }
+
+    private static Optional<String> schedulingObstacle(VolumeClaims.Group group, Node node, View view) {
+        if (!Filters.takesTasks(node)) {
+            return Optional.of("node %s %s".formatted(node.hostname(), NodeSuitability.unavailable(node)));
+        }
+        if (node.diskFault().isPresent()) {
+            return Optional.of("the disk of node %s takes no writes".formatted(node.hostname()));
+        }
+        Load load = view.loads().of(node.id());
+        for (Service service : group.services()) {
+            PlacementRequirements need = PlacementRequirements.of(view.revisions().require(service.revision()));
+            Optional<String> reason = NodeSuitability.clause(
+                    need, node, new Candidate(node, load, 0, view.loads().share(service.id(), node.id())), view);
+            if (reason.isPresent()) {
+                return Optional.of(describe(service, node, reason.get()));
+            }
+            load = load.moved(need.reserved(), 1, 1);
+        }
+        return Optional.empty();
+    }
+
+    /// The best node for a group: one that has some of its volumes, otherwise one that has few other [Members],
+    /// receives few volumes and runs few tasks.
+    ///
+    /// @param avoided the id of a node to choose only if there is no other
+    /// @return empty if no node suits all its services
+    public static Optional<Node> forGroup(VolumeClaims.Group group, String avoided, View view) {
+        return among(view.nodes().all(), group, avoided, view);
+    }
+
+    /// Returns the best node for a move that the leader starts by itself, among the [CopyNodes].
+    public static Optional<Node> forEvacuation(VolumeClaims.Group group, String avoided, View view) {
+        CopyNodes allowed = CopyNodes.of(group.volumes(view), view);
+        return among(view.nodes().all().stream().filter(allowed::allows).toList(), group, avoided, view);
+    }
+
+    /// The best node for a group's standby: one that has few volumes and standbys, and runs few tasks.
+    ///
+    /// @return empty if no admitted node suits all its services
+    public static Optional<Node> forStandby(VolumeClaims.Group group, Predicate<Id<Node>> isAdmitted, View view) {
+        Map<Id<Node>, Integer> members = members(group, view);
+        return view.nodes().all().stream()
+                .filter(node ->
+                        isAdmitted.test(node.id()) && refusal(group, node, view).isEmpty())
+                .min(Comparator.comparing(Node::isImpaired)
+                        .thenComparing(node -> pendingCheck(group, node, view).isPresent())
+                        .thenComparing(node -> members.getOrDefault(node.id(), 0))
+                        .thenComparingInt(node -> view.volumesOn(node.id()).size())
+                        .thenComparingInt(node -> view.loads().of(node.id()).tasks()));
+    }
+
+    private static Map<Id<Node>, Integer> members(VolumeClaims.Group group, View view) {
+        Map<Id<Node>, Integer> members = new TreeMap<>();
+        group.services().stream()
+                .filter(service -> service.spec().maxUnavailable().isPresent())
+                .forEach(service -> Members.byNode(service, view)
+                        .forEach((node, count) -> members.merge(node, count, Integer::sum)));
+        return members;
+    }
+
+    static Optional<Node> among(Collection<Node> nodes, VolumeClaims.Group group, String avoided, View view) {
+        List<Volume> volumes = group.volumes(view);
+        Map<Id<Node>, Integer> members = members(group, view);
+        return nodes.stream()
+                .filter(node -> refusal(group, node, view).isEmpty())
+                .min(Comparator.comparing(
+                                (Node node) -> volumes.stream().noneMatch(volume -> volume.isOwnedBy(node.id())))
+                        .thenComparing(node -> members.getOrDefault(node.id(), 0))
+                        .thenComparing(Node::isImpaired)
+                        .thenComparing(node -> node.id().value().equals(avoided))
+                        .thenComparingLong(node -> view.loads().of(node.id()).tasks() + arriving(node, view)));
+    }
+
+    private static long arriving(Node node, View view) {
+        return view.volumesOn(node.id()).stream()
+                .filter(volume -> volume.transfer().map(Volume.Transfer::target).equals(Optional.of(node.id())))
+                .count();
+    }
+}

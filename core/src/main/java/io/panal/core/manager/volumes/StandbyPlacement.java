@@ -1,0 +1,156 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.fence.Fences;
+import io.panal.core.manager.scheduler.CopyNodes;
+import io.panal.core.manager.scheduler.VolumeDestinations;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Standby;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.volume.StandbyGroup;
+import io.panal.core.volume.UnclaimedVolumes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Gives each group of volumes one standby, on a node that could take over.
+final class StandbyPlacement {
+    /// A reboot of the standby's node is no reason to copy everything again.
+    private static final Duration UNFIT_TIMEOUT = Duration.ofMinutes(2);
+
+    private StandbyPlacement() {}
+
+    /// The group's volumes with their standby.
+    static List<Volume> placed(StandbyGroup stored, Turn turn, UnclaimedVolumes disks) {
+        View view = turn.view();
+        // While the owner is lost, a standby may be the only copy.
+        StandbyGroup group = stored.isLost(view) ? stored : withdrawForbidden(stored, view);
+        Optional<Standby> present = group.standby();
+        if (group.isLost(view)) {
+            return fallback(group, view)
+                    .orElseGet(() -> present.isEmpty() ? group.volumes() : joined(group, present, turn));
+        }
+        boolean stays = present.isPresent()
+                && present.flatMap(Standby::unfitSince).stream()
+                        .allMatch(since -> turn.dated(since).plus(UNFIT_TIMEOUT).isAfter(turn.now()));
+        return joined(group, stays ? present : chosen(group, turn, disks).or(() -> present), turn);
+    }
+
+    /// Retires the standbys on nodes that may no longer have a copy. These nodes then delete them.
+    private static StandbyGroup withdrawForbidden(StandbyGroup group, View view) {
+        CopyNodes allowed = CopyNodes.of(group.volumes(), view);
+        if (allowed.constraints().isEmpty()) {
+            return group;
+        }
+        return group.withVolumes(group.volumes().stream()
+                .map(volume -> volume.withStandbys(
+                        volume.standbys().retired(standby -> !allowed.allows(standby.node(), view))))
+                .toList());
+    }
+
+    private static Optional<Standby> chosen(StandbyGroup group, Turn turn, UnclaimedVolumes disks) {
+        View view = turn.view();
+        if (!view.nodes().all().stream().allMatch(Fences::isKnownTo)) {
+            return Optional.empty();
+        }
+        Optional<Id<Node>> unfit = group.standby().map(Standby::node);
+        CopyNodes allowed = CopyNodes.of(group.volumes(), view);
+        return VolumeDestinations.forStandby(
+                        group.group(),
+                        node -> !node.equals(group.owner())
+                                && !unfit.equals(Optional.of(node))
+                                && allowed.allows(node, view)
+                                && disks.hasRoom(node, group.sizeBytes()),
+                        view)
+                .map(node -> Standby.on(
+                        node.id(), turn.newId().value(), group.origin().name(), turn.now()));
+    }
+
+    /// Returns to a previous standby if the owner was lost before the present one was whole.
+    private static Optional<List<Volume>> fallback(StandbyGroup group, View view) {
+        if (group.copy().isPresent()) {
+            return Optional.empty();
+        }
+        for (Standby previous : group.origin().standbys().previous()) {
+            List<Volume> volumes = group.volumes().stream()
+                    .flatMap(volume -> volume.standbys().previous().stream()
+                            .filter(same -> same.id().equals(previous.id())
+                                    && same.round().equals(previous.round()))
+                            .map(volume::withStandby))
+                    .toList();
+            if (volumes.size() == group.volumes().size()
+                    && Failovers.obstacle(new StandbyGroup(group.group(), volumes, group.interval()), view)
+                            .isEmpty()) {
+                return Optional.of(volumes);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static List<Volume> joined(StandbyGroup group, Optional<Standby> common, Turn turn) {
+        if (common.isEmpty()) {
+            // What they have belongs to volumes from which they have parted.
+            return group.volumes().stream()
+                    .map(volume -> volume.withStandbys(volume.standbys().retired(_ -> true)))
+                    .toList();
+        }
+        View view = turn.view();
+        Standby standby = common.get();
+        boolean isFit = standby.failure().filter(Standby.Failure::isFull).isEmpty()
+                && view.nodes()
+                        .find(standby.node())
+                        .filter(node ->
+                                VolumeDestinations.obstacle(group.group(), node, view).isEmpty())
+                        .isPresent();
+        Optional<Standby.Outage> outage = outage(group, turn);
+        return group.volumes().stream()
+                .map(volume -> volume.withStandby(volume.standby()
+                        .filter(known -> known.id().equals(standby.id()))
+                        .orElseGet(standby::invalidated)
+                        .observed(isFit, outage, turn.now())))
+                .toList();
+    }
+
+    private static Optional<Standby.Outage> outage(StandbyGroup group, Turn turn) {
+        View view = turn.view();
+        return group.findFault(view)
+                .or(() -> isImpaired(group, view) ? Optional.of(Standby.Fault.IMPAIRED) : Optional.empty())
+                .map(fault -> new Standby.Outage(
+                        turn.now(), Failovers.isOwnerInPlannedStop(group, view), fault, followsBlackout(group, turn)));
+    }
+
+    /// Returns whether the standby lacks writes, the last of which was long before anybody missed the owner.
+    private static boolean followsBlackout(StandbyGroup group, Turn turn) {
+        return group.copy().isPresent()
+                && group.loss(turn.now()).isPositive()
+                && group.lastWriteAt()
+                        .filter(at -> at.plus(Failovers.DETECTION_LAG).isBefore(turn.now()))
+                        .isPresent();
+    }
+
+    /// Returns whether the tasks cannot work on an owner whose data is intact. A full disk and a cut overlay harm
+    /// tasks that run; the node's other faults count only while they keep a task from starting.
+    private static boolean isImpaired(StandbyGroup group, View view) {
+        Node owner = view.nodes().require(group.owner());
+        boolean harmsRunningTasks = owner.conditions().stream()
+                .filter(Condition::hindersTasks)
+                .anyMatch(condition ->
+                        condition.kind() == Condition.Kind.DISK || condition.kind() == Condition.Kind.PEERS);
+        boolean blocksStart = group.desiredTasks(view).anyMatch(StandbyPlacement::awaitsStart)
+                && (owner.isImpaired()
+                        || VolumeDestinations.hostObstacle(group.group(), owner, view).isPresent());
+        return harmsRunningTasks || blocksStart;
+    }
+
+    private static boolean awaitsStart(Task task) {
+        TaskState state = task.status().state();
+        return state != TaskState.RUNNING
+                && state != TaskState.COMPLETE
+                && !task.status().hasProcess();
+    }
+}

@@ -1,0 +1,183 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Standby;
+import io.panal.core.model.Standbys;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.store.View;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Adds a node's reports about volumes to the state. Reports about other epochs, and about work that the node was
+/// not given, are ignored.
+public final class VolumeReportHandler {
+    /// A node's copy is never this far ahead, and a larger number could overflow.
+    private static final long EPOCHS_AHEAD_MAX = 1_000_000;
+
+    private VolumeReportHandler() {}
+
+    /// @return false if the turn had no room for all
+    public static boolean apply(Id<Node> node, List<VolumeReports.Report> reports, Turn turn) {
+        // Asking the draft after each report would store each volume by itself.
+        View before = turn.view();
+        Map<Id<Volume>, Volume> changed = new LinkedHashMap<>();
+        for (VolumeReports.Report report : reports) {
+            if (turn.isFull()) {
+                return false;
+            }
+            before.volumes()
+                    .find(report.volume())
+                    .map(known -> changed.getOrDefault(known.id(), known))
+                    .ifPresent(volume -> {
+                        Volume next = told(volume, node, report, turn);
+                        if (!next.equals(volume)) {
+                            changed.put(next.id(), next);
+                            turn.put(next);
+                            turn.weigh(VolumeSteps.CHANGE_BYTES);
+                        }
+                    });
+        }
+        return true;
+    }
+
+    /// Only after a restore of the swarm's state may a node know better than the log who the owner is.
+    private static Volume told(Volume volume, Id<Node> node, VolumeReports.Report report, Turn turn) {
+        long ahead = report.epoch() - volume.home().epoch();
+        if (report.news() instanceof VolumeReports.Unordered
+                && volume.home().isRestored()
+                && ahead > 0
+                && ahead < EPOCHS_AHEAD_MAX) {
+            Volume still = volume.transfer().isEmpty()
+                    ? volume
+                    : volume.transferEnded("another node has newer data of the volume", turn.now());
+            return turn.view()
+                    .nodes()
+                    .find(node)
+                    .map(owner -> still.foundOn(owner, report.epoch()))
+                    .orElse(volume);
+        }
+        if (ahead != 0) {
+            return volume;
+        }
+        Volume next = told(volume, node, report.news(), turn.now());
+        boolean isAboutCopy = report.news() instanceof VolumeReports.Kept
+                || report.news() instanceof VolumeReports.Waiting
+                || report.news() instanceof VolumeReports.Missing;
+        if (isAboutCopy && next.isOwnedBy(node)) {
+            return next.withCondition(next.condition().withDiskFault(report.diskFault()));
+        }
+        if (isAboutCopy
+                && next.standbys().failback().map(Standbys.Failback::node).equals(Optional.of(node))) {
+            boolean isOffered = report.news() instanceof VolumeReports.Kept
+                    && report.diskFault().isEmpty();
+            return next.withStandbys(next.standbys().withFailback(Optional.of(new Standbys.Failback(node, isOffered))));
+        }
+        return next;
+    }
+
+    private static Volume told(Volume volume, Id<Node> node, VolumeReports.OrderStatus news, Instant now) {
+        Optional<Volume.Transfer> received = volume.transfer()
+                .filter(transfer -> transfer.isFailback()
+                        ? volume.isOwnedBy(node)
+                        : transfer.target().equals(node));
+        return switch (news) {
+            case VolumeReports.Released _ -> volume.releasedBy(node);
+            case VolumeReports.Copied copied ->
+                received.filter(transfer ->
+                                transfer.id().equals(copied.transfer()) && transfer.phase() == copied.phase())
+                        .map(transfer -> volume.withTransfer(transfer.withProgress(copied.progress())))
+                        .orElse(volume);
+            case VolumeReports.Failed(String work, String reason)
+            when received.filter(transfer -> transfer.id().equals(work)).isPresent() ->
+                volume.transferEnded(reason, now);
+            case VolumeReports.RoundDone done ->
+                standbyOn(node, done.standby(), volume)
+                        .filter(standby -> standby.isIn(done.round()))
+                        .map(standby -> volume.withStandby(
+                                standby.renewed(done.capturedAfter(), done.pause(), done.notice(), now)
+                                        .withEmptyCopy(done.isEmpty())))
+                        .orElse(volume);
+            case VolumeReports.RoundFailed failed ->
+                standbyOn(node, failed.standby(), volume)
+                        .filter(standby -> standby.isIn(failed.round()))
+                        .map(standby -> volume.withStandby(standby.failed(failed.reason(), failed.isFull())))
+                        .orElse(volume);
+            case VolumeReports.NoStandby(String id) -> withoutStandby(node, id, volume);
+            case VolumeReports.OrderStatus other -> volume.isOwnedBy(node) ? toldByOwner(volume, node, other, now) : volume;
+        };
+    }
+
+    private static Optional<Standby> standbyOn(Id<Node> node, String id, Volume volume) {
+        return volume.standby()
+                .filter(standby -> standby.node().equals(node) && standby.id().equals(id));
+    }
+
+    private static Volume withoutStandby(Id<Node> node, String id, Volume volume) {
+        Optional<Standby> current = standbyOn(node, id, volume);
+        if (current.isEmpty()) {
+            return volume.withStandbys(volume.standbys()
+                    .without(standby ->
+                            standby.node().equals(node) && standby.id().equals(id)));
+        }
+        return current.get().copy().isEmpty()
+                ? volume
+                : volume.withStandby(current.get().invalidated());
+    }
+
+    private static Volume toldByOwner(Volume volume, Id<Node> node, VolumeReports.OrderStatus news, Instant now) {
+        Volume.Condition known = volume.condition();
+        boolean isRemoving = known.state() == Volume.State.REMOVING;
+        return switch (news) {
+            case VolumeReports.Kept(long epoch, long bytes, String notice) ->
+                isRemoving || epoch > volume.home().epoch() + EPOCHS_AHEAD_MAX
+                        ? volume
+                        : volume.caughtUp(epoch)
+                                .withCondition(new Volume.Condition(
+                                        Volume.State.PRESENT, bytes < 0 ? known.sizeBytes() : bytes, notice));
+            case VolumeReports.Waiting(String reason) ->
+                volume.withCondition(new Volume.Condition(known.state(), known.sizeBytes(), reason));
+            case VolumeReports.Missing _ ->
+                isRemoving
+                        ? volume
+                        : volume.withCondition(new Volume.Condition(Volume.State.MISSING, known.sizeBytes(), ""));
+            case VolumeReports.Gone _ -> volume.givenUp().releasedBy(node);
+            case VolumeReports.Saved saved -> ended(volume, outcome(volume, saved, now));
+            case VolumeReports.Failed(String run, String reason) ->
+                ended(volume, new Volume.Outcome(run, now, reason, ""));
+            case VolumeReports.Released _,
+                    VolumeReports.Copied _,
+                    VolumeReports.Unordered _,
+                    VolumeReports.RoundDone _,
+                    VolumeReports.RoundFailed _,
+                    VolumeReports.NoStandby _ -> volume;
+        };
+    }
+
+    private static Volume.Outcome outcome(Volume volume, VolumeReports.Saved saved, Instant now) {
+        boolean isDump = VolumeSettings.of(volume).isDump();
+        long plausible = volume.backups().plausibleBytes();
+        boolean isMeant = !VolumeSettings.of(volume).repository().isEmpty()
+                || volume.backups()
+                        .current()
+                        .filter(run -> run.origin().equals(volume.name()))
+                        .isPresent();
+        Optional<Volume.Size> size = saved.sizeBytes().map(bytes -> new Volume.Size(bytes, plausible, isMeant, isDump));
+        return new Volume.Outcome(saved.run(), now, Volume.Ending.GOOD, "", saved.snapshot(), saved.warning(), size);
+    }
+
+    private static Volume ended(Volume volume, Volume.Outcome outcome) {
+        return volume.backups()
+                        .current()
+                        .filter(run -> run.id().equals(outcome.id()))
+                        .isPresent()
+                ? volume.withBackups(volume.backups().ended(outcome))
+                : volume;
+    }
+}

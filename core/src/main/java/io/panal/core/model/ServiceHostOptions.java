@@ -1,0 +1,56 @@
+package io.panal.core.model;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import java.util.Map;
+
+/// Options of `docker run` for which Docker's service specification has no field.
+///
+/// Names and values are those of the Engine API's HostConfig. Empty, zero and false have no effect.
+///
+/// @param pidMode `host` or empty; `ipcMode` may also be `none`, `private` or `shareable`
+/// @param shmSize the size of `/dev/shm`, in bytes
+/// @param networkMode `host` or `none`
+@JsonInclude(Include.NON_DEFAULT)
+public record ServiceHostOptions(
+        boolean privileged,
+        List<Device> devices,
+        List<DeviceRequest> deviceRequests,
+        List<String> deviceCgroupRules,
+        @JsonProperty("PidMode") String pidMode,
+        String ipcMode,
+        String networkMode,
+        long shmSize) {
+    public static final ServiceHostOptions NONE = new ServiceHostOptions(false, List.of(), List.of(), List.of(), "", "", "", 0);
+
+    public ServiceHostOptions {
+        devices = List.copyOf(devices);
+        deviceRequests = List.copyOf(deviceRequests);
+        deviceCgroupRules = List.copyOf(deviceCgroupRules);
+    }
+
+    /// @param cgroupPermissions a combination of r, w and m
+    @JsonInclude(Include.NON_DEFAULT)
+    public record Device(String pathOnHost, String pathInContainer, String cgroupPermissions) {}
+
+    /// Devices selected by vendors' names or by capabilities.
+    ///
+    /// @param driver `cdi` for names such as `acme.com/tool=1`; otherwise GPUs
+    /// @param count -1 for all
+    /// @param capabilities alternatives, each a set of required capabilities
+    @JsonInclude(Include.NON_DEFAULT)
+    public record DeviceRequest(
+            String driver,
+            int count,
+            @JsonProperty("DeviceIDs") List<String> deviceIds,
+            List<List<String>> capabilities,
+            Map<String, String> options) {
+        public DeviceRequest {
+            deviceIds = List.copyOf(deviceIds);
+            capabilities = List.copyOf(capabilities);
+            options = Labels.sorted(options);
+        }
+    }
+}

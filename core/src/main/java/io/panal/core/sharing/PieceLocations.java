@@ -1,0 +1,63 @@
+package io.panal.core.sharing;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The nodes that have pieces of one image, according to their reports.
+final class PieceLocations {
+    /// Images have a few dozen pieces. If a node reports thousands, the rest is ignored.
+    private static final int MOST_PIECES = 2000;
+
+    private final Map<String, Set<Id<Node>>> holders = new TreeMap<>();
+    /// By node, so that the inventions of one do not crowd out the pieces of others.
+    private final Map<Id<Node>, Integer> reported = new TreeMap<>();
+    /// Nodes that have not answered yet.
+    private final Set<Id<Node>> asked = new TreeSet<>();
+
+    private Instant timeout = Instant.EPOCH;
+    private Instant lastRequested = Instant.EPOCH;
+
+    void asked(Id<Node> node, Instant until) {
+        asked.add(node);
+        timeout = until;
+    }
+
+    void has(Id<Node> node, List<String> pieces) {
+        asked.remove(node);
+        for (String piece : pieces) {
+            if (reported.getOrDefault(node, 0) < MOST_PIECES
+                    && holders.computeIfAbsent(piece, _ -> new TreeSet<>()).add(node)) {
+                reported.merge(node, 1, Integer::sum);
+            }
+        }
+    }
+
+    void left(Id<Node> node) {
+        asked.remove(node);
+        reported.remove(node);
+        holders.values().removeIf(nodes -> nodes.remove(node) && nodes.isEmpty());
+    }
+
+    Set<Id<Node>> holders(String piece) {
+        return holders.getOrDefault(piece, Set.of());
+    }
+
+    /// Whether a node may still report that it has the image.
+    boolean isOpen(Instant now) {
+        return !asked.isEmpty() && now.isBefore(timeout);
+    }
+
+    void requested(Instant now) {
+        lastRequested = now;
+    }
+
+    Instant lastRequested() {
+        return lastRequested;
+    }
+}

@@ -1,0 +1,182 @@
+package io.panal.core.store;
+
+import io.panal.core.model.Certificate;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Config;
+import io.panal.core.model.Guest;
+import io.panal.core.model.Id;
+import io.panal.core.model.Ipv4Addresses;
+import io.panal.core.model.Issuer;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
+import io.panal.core.model.SlotAddress;
+import io.panal.core.model.Stored;
+import io.panal.core.model.Task;
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
+import io.panal.core.model.Volume;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/// The IPv4 addresses in use in each network. Immutable.
+///
+/// Derived from services, tasks that have not ended, nodes, guests and volumes: an address is free as soon as its
+/// last object is gone.
+public final class AddressLeases implements DerivedIndex<AddressLeases> {
+    static final AddressLeases NONE = new AddressLeases(TreePMap.empty());
+
+    private final PSortedMap<Id<Network>, UsedAddresses> networks;
+
+    private AddressLeases(PSortedMap<Id<Network>, UsedAddresses> networks) {
+        this.networks = networks;
+    }
+
+    /// The addresses in use in one network.
+    ///
+    /// @param latest the last address that was allocated; it may be free again
+    /// @param sharers counts the owners beyond the first, because a [SlotAddress] belongs to volumes and tasks
+    private record UsedAddresses(UsedNumbers numbers, long latest, PSortedMap<Long, Integer> sharers) {
+        static final UsedAddresses NOTHING = new UsedAddresses(UsedNumbers.NONE, Ipv4Addresses.NOTHING, TreePMap.empty());
+
+        UsedAddresses with(long address) {
+            return numbers.has(address)
+                    ? new UsedAddresses(numbers, latest, sharers.plus(address, sharers.getOrDefault(address, 0) + 1))
+                    : new UsedAddresses(numbers.with(address), address, sharers);
+        }
+
+        UsedAddresses without(long address) {
+            int count = sharers.getOrDefault(address, 0);
+            if (count == 0) {
+                return new UsedAddresses(numbers.without(address), latest, sharers);
+            }
+            return new UsedAddresses(numbers, latest, count == 1 ? sharers.minus(address) : sharers.plus(address, count - 1));
+        }
+    }
+
+    @Override
+    public <T extends Stored<T>> AddressLeases after(List<ObjectChange<T>> moves) {
+        AddressLeases next = this;
+        for (ObjectChange<T> move : moves) {
+            next = next.after(move.previous(), move.next());
+        }
+        return next;
+    }
+
+    private AddressLeases after(Optional<? extends Stored<?>> previous, Optional<? extends Stored<?>> next) {
+        List<Task.Attachment> before = previous.map(AddressLeases::of).orElse(List.of());
+        List<Task.Attachment> now = next.map(AddressLeases::of).orElse(List.of());
+        if (previous.isPresent() && next.isEmpty() && previous.get() instanceof Network gone) {
+            return new AddressLeases(networks.minus(gone.id()));
+        }
+        if (before.equals(now)) {
+            return this;
+        }
+        PSortedMap<Id<Network>, UsedAddresses> changed = networks;
+        for (Task.Attachment gone : before) {
+            if (!now.contains(gone)) {
+                changed = changed(changed, gone, UsedAddresses::without);
+            }
+        }
+        for (Task.Attachment given : now) {
+            if (!before.contains(given)) {
+                changed = changed(changed, given, UsedAddresses::with);
+            }
+        }
+        return new AddressLeases(changed);
+    }
+
+    private interface AddressOperation {
+        UsedAddresses of(UsedAddresses before, long address);
+    }
+
+    private static PSortedMap<Id<Network>, UsedAddresses> changed(
+            PSortedMap<Id<Network>, UsedAddresses> networks, Task.Attachment attachment, AddressOperation step) {
+        UsedAddresses taken = networks.getOrDefault(attachment.network(), UsedAddresses.NOTHING);
+        for (String text : attachment.addresses()) {
+            long address = Ipv4Addresses.number(text);
+            taken = address == Ipv4Addresses.NOTHING ? taken : step.of(taken, address);
+        }
+        return taken.numbers().count() == 0 && taken.latest() == Ipv4Addresses.NOTHING
+                ? networks.minus(attachment.network())
+                : networks.plus(attachment.network(), taken);
+    }
+
+    private static List<Task.Attachment> of(Stored<?> object) {
+        return switch (object) {
+            case Service service ->
+                service.endpoint().virtualIps().stream()
+                        .map(vip -> new Task.Attachment(vip.networkId(), List.of(vip.addr()), List.of()))
+                        .toList();
+            case Task task -> task.isReleased() ? List.of() : task.networksAttachments();
+            case Node node -> node.attachments();
+            case Guest guest -> List.of(guest.attachment());
+            case Volume volume ->
+                volume.addresses().stream()
+                        .map(SlotAddress::attachment)
+                        .distinct()
+                        .toList();
+            case Cluster _,
+                    Network _,
+                    Revision _,
+                    Secret _,
+                    Config _,
+                    Certificate _,
+                    Issuer _,
+                    User _,
+                    UserAuthority _ -> List.of();
+        };
+    }
+
+    /// The last allocated address of each network, by the network's id.
+    Map<String, Long> latest() {
+        Map<String, Long> latest = new TreeMap<>();
+        networks.forEach((network, taken) -> latest.put(network.value(), taken.latest()));
+        return latest;
+    }
+
+    /// Returns the same leases with other values of [#latest()].
+    AddressLeases remembering(Map<String, Long> latest) {
+        PSortedMap<Id<Network>, UsedAddresses> remembered = networks;
+        for (Map.Entry<String, Long> each : latest.entrySet()) {
+            Id<Network> network = new Id<>(each.getKey());
+            UsedAddresses taken = of(network);
+            remembered = remembered.plus(network, new UsedAddresses(taken.numbers(), each.getValue(), taken.sharers()));
+        }
+        return new AddressLeases(remembered);
+    }
+
+    private UsedAddresses of(Id<Network> network) {
+        return networks.getOrDefault(network, UsedAddresses.NOTHING);
+    }
+
+    public boolean isTaken(Id<Network> network, long address) {
+        return of(network).numbers().has(address);
+    }
+
+    /// How many addresses are in use between `from` and `to`, both included.
+    public long count(Id<Network> network, long from, long to) {
+        return of(network).numbers().count(from, to);
+    }
+
+    /// The last allocated address, if it is between `from` and `to`, both included; else the highest one in use
+    /// there.
+    public OptionalLong latest(Id<Network> network, long from, long to) {
+        UsedAddresses taken = of(network);
+        return taken.latest() >= from && taken.latest() <= to
+                ? OptionalLong.of(taken.latest())
+                : taken.numbers().highest(from, to);
+    }
+
+    /// The first free address between `from` and `to`, both included.
+    public OptionalLong free(Id<Network> network, long from, long to) {
+        return of(network).numbers().free(from, to);
+    }
+}

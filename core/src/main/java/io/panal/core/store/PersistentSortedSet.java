@@ -1,0 +1,312 @@
+package io.panal.core.store;
+
+import java.util.AbstractCollection;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
+
+/// A sorted set. Immutable; a changed copy shares the unchanged parts.
+///
+/// It is a tree of small arrays: a million elements need at most five levels and 16 bytes each, a third of a
+/// binary tree's memory. Each element's sort number is stored next to it, so that a search reads few elements.
+/// An [Editor] makes many changes at once, and copies each array only once for all of them.
+final class PersistentSortedSet<E> {
+    /// Sorts elements first by a number, then by a complete comparison.
+    ///
+    /// @param number never decreases from one element to the next
+    record Order<E>(ToLongFunction<? super E> number, Comparator<? super E> whole) {
+        KeyRange<E> of(E element) {
+            long position = number.applyAsLong(element);
+            return new KeyRange<>(position, position, other -> whole.compare(other, element));
+        }
+    }
+
+    /// A range of elements.
+    ///
+    /// @param first the lowest number of an element in the range
+    /// @param side for an element with a number from first to last: negative if it is before the range, 0 if it is
+    ///     in the range, positive if it is after the range
+    record KeyRange<E>(long first, long last, ToIntFunction<? super E> side) {}
+
+    /// Converts the first characters of a text to a number that sorts like the text.
+    ///
+    /// @param characters the number of characters, at most 9
+    static long number(String text, int characters) {
+        long number = 0;
+        for (int i = 0; i < characters; i++) {
+            number = number << BITS | (i < text.length() ? Math.min(text.charAt(i), (1 << BITS) - 1) : 0);
+        }
+        return number;
+    }
+
+    private static final int BITS = 7;
+
+    private final Order<E> order;
+    private final Branch root;
+
+    private PersistentSortedSet(Order<E> order, Branch root) {
+        this.order = order;
+        this.root = root;
+    }
+
+    static <E> PersistentSortedSet<E> by(Order<E> order) {
+        return new PersistentSortedSet<>(order, Branch.EMPTY);
+    }
+
+    int size() {
+        return root.size();
+    }
+
+    boolean isEmpty() {
+        return root.width() == 0;
+    }
+
+    Optional<E> find(KeyRange<E> place) {
+        Branch branch = root;
+        while (!branch.isLeaf()) {
+            branch = branch.children()[childOf(branch, place, 0)];
+        }
+        int at = search(branch, place, 0);
+        return at < 0 ? Optional.empty() : Optional.of(element(branch, at));
+    }
+
+    Collection<E> all() {
+        return new Range(0, root.size());
+    }
+
+    Optional<E> last() {
+        return isEmpty() ? Optional.empty() : Optional.of(new RangeIterator(size() - 1, size()).next());
+    }
+
+    /// All elements in a range.
+    Collection<E> in(KeyRange<E> place) {
+        return new Range(rank(place, 0), rank(place, 1));
+    }
+
+    /// Begins a changed copy.
+    Editor<E> edit() {
+        return new Editor<>(this);
+    }
+
+    /// Collects changes of a set. Of several changes of equal elements, the last one counts.
+    static final class Editor<E> {
+        private final PersistentSortedSet<E> base;
+        private final List<Edit<E>> edits = new ArrayList<>();
+
+        private Editor(PersistentSortedSet<E> base) {
+            this.base = base;
+        }
+
+        /// Adds an element, or replaces the one that compares as equal.
+        void put(E element) {
+            edits.add(new Edit<>(element, base.order.of(element), true));
+        }
+
+        /// Removes the element that compares as equal, if there is one.
+        void remove(E element) {
+            edits.add(new Edit<>(element, base.order.of(element), false));
+        }
+
+        /// The set after all changes.
+        PersistentSortedSet<E> done() {
+            if (edits.isEmpty()) {
+                return base;
+            }
+            edits.sort(null);
+            int kept = 0;
+            for (int i = 0; i < edits.size(); i++) {
+                if (i == edits.size() - 1 || edits.get(i).compareTo(edits.get(i + 1)) != 0) {
+                    edits.set(kept++, edits.get(i));
+                }
+            }
+            edits.subList(kept, edits.size()).clear();
+            return new PersistentSortedSet<>(
+                    base.order, base.edited(base.root, edits, 0, kept).asRoot());
+        }
+    }
+
+    private record Edit<E>(E element, KeyRange<E> place, boolean isPut) implements Comparable<Edit<E>> {
+        @Override
+        public int compareTo(Edit<E> other) {
+            int byNumber = Long.compare(place.first(), other.place.first());
+            return byNumber != 0 ? byNumber : other.place.side().applyAsInt(element);
+        }
+    }
+
+    /// @param edits sorted, and each for another element; those from `from` to before `to` belong to this branch
+    /// @return a branch that may be too wide, or empty
+    private Branch edited(Branch branch, List<Edit<E>> edits, int from, int to) {
+        if (branch.isLeaf()) {
+            return editedLeaf(branch, edits, from, to);
+        }
+        Branch[] next = new Branch[branch.width()];
+        System.arraycopy(branch.children(), 0, next, 0, next.length);
+        int child = childOf(branch, edits.get(from).place(), 0);
+        int first = from;
+        for (int i = from + 1; i <= to; i++) {
+            int following = i < to ? childOf(branch, edits.get(i).place(), child) : next.length;
+            if (following != child) {
+                next[child] = edited(next[child], edits, first, i);
+                child = following;
+                first = i;
+            }
+        }
+        return branch.replaced(next);
+    }
+
+    private Branch editedLeaf(Branch leaf, List<Edit<E>> edits, int from, int to) {
+        int[] found = new int[to - from];
+        int width = leaf.width();
+        boolean onlyReplaces = true;
+        for (int i = 0, low = 0; i < found.length; i++) {
+            Edit<E> edit = edits.get(from + i);
+            found[i] = search(leaf, edit.place(), low);
+            low = found[i] < 0 ? ~found[i] : found[i] + 1;
+            width += (edit.isPut() ? 1 : 0) - (found[i] < 0 ? 0 : 1);
+            onlyReplaces &= edit.isPut() && found[i] >= 0;
+        }
+        Branch next = Branch.leaf(new Object[width], onlyReplaces ? leaf.numbers() : new long[width]);
+        int read = 0;
+        int written = 0;
+        for (int i = 0; i <= found.length; i++) {
+            int at = i == found.length ? leaf.width() : found[i] < 0 ? ~found[i] : found[i];
+            System.arraycopy(leaf.elements(), read, next.elements(), written, at - read);
+            if (!onlyReplaces) {
+                System.arraycopy(leaf.numbers(), read, next.numbers(), written, at - read);
+            }
+            written += at - read;
+            read = i < found.length && found[i] >= 0 ? at + 1 : at;
+            if (i < found.length && edits.get(from + i).isPut()) {
+                next.elements()[written] = edits.get(from + i).element();
+                if (!onlyReplaces) {
+                    next.numbers()[written] = edits.get(from + i).place().first();
+                }
+                written++;
+            }
+        }
+        return next;
+    }
+
+    @SuppressWarnings("unchecked") // only elements are stored
+    private E element(Branch branch, int at) {
+        return (E) branch.elements()[at];
+    }
+
+    /// The child that contains an element, or would contain it.
+    ///
+    /// @param low no earlier child does
+    private int childOf(Branch branch, KeyRange<E> place, int low) {
+        int at = search(branch, place, low);
+        return at >= 0 ? at : Math.max(0, ~at - 1);
+    }
+
+    /// Finds one element among a branch's own, like [java.util.Arrays#binarySearch(long[], long)].
+    ///
+    /// @param from no earlier position has it
+    private int search(Branch branch, KeyRange<E> place, int from) {
+        long[] numbers = branch.numbers();
+        int low = from;
+        // The processor reads a short array faster in order than by bisection.
+        while (low < numbers.length && numbers[low] < place.first()) {
+            low++;
+        }
+        int high = low;
+        while (high < numbers.length && numbers[high] <= place.last()) {
+            high++;
+        }
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            int side = place.side().applyAsInt(element(branch, middle));
+            if (side == 0) {
+                return middle;
+            }
+            low = side < 0 ? middle + 1 : low;
+            high = side < 0 ? high : middle;
+        }
+        return ~low;
+    }
+
+    /// How many elements of the set are before a range.
+    ///
+    /// @param inside 0, or 1 to count those in the range too
+    private int rank(KeyRange<E> place, int inside) {
+        KeyRange<E> edge =
+                new KeyRange<>(place.first(), place.last(), element -> place.side().applyAsInt(element) < inside ? -1 : 1);
+        int rank = 0;
+        Branch branch = root;
+        while (!branch.isLeaf()) {
+            int child = childOf(branch, edge, 0);
+            rank += child == 0 ? 0 : branch.ends()[child - 1];
+            branch = branch.children()[child];
+        }
+        return rank + ~search(branch, edge, 0);
+    }
+
+    private final class Range extends AbstractCollection<E> {
+        private final int from;
+        private final int to;
+
+        Range(int from, int to) {
+            this.from = from;
+            this.to = to;
+        }
+
+        @Override
+        public int size() {
+            return to - from;
+        }
+
+        @Override
+        public Iterator<E> iterator() {
+            return new RangeIterator(from, to);
+        }
+    }
+
+    private final class RangeIterator implements Iterator<E> {
+        private int next;
+        private final int end;
+        private Branch leaf = Branch.EMPTY;
+        private int at;
+
+        RangeIterator(int next, int end) {
+            this.next = next;
+            this.end = end;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return next < end;
+        }
+
+        @Override
+        public E next() {
+            if (next >= end) {
+                throw new NoSuchElementException();
+            }
+            if (at == leaf.width()) {
+                seek();
+            }
+            next++;
+            return element(leaf, at++);
+        }
+
+        private void seek() {
+            leaf = root;
+            at = next;
+            while (!leaf.isLeaf()) {
+                int child = 0;
+                while (leaf.ends()[child] <= at) {
+                    child++;
+                }
+                at -= child == 0 ? 0 : leaf.ends()[child - 1];
+                leaf = leaf.children()[child];
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.panal.core.store;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// A map from texts to values. Immutable; like [PersistentSortedSet], it makes many changes at once.
+final class PersistentStringMap<V> {
+    private record Entry<V>(String key, V value) {}
+
+    private final PersistentSortedSet<Entry<V>> entries;
+
+    private PersistentStringMap(PersistentSortedSet<Entry<V>> entries) {
+        this.entries = entries;
+    }
+
+    static <V> PersistentStringMap<V> empty() {
+        // Names often begin alike, so their hash separates them sooner than their first characters.
+        return new PersistentStringMap<>(PersistentSortedSet.by(new PersistentSortedSet.Order<Entry<V>>(
+                entry -> entry.key().hashCode(), (one, other) -> compare(one.key(), other.key()))));
+    }
+
+    private static int compare(String one, String other) {
+        return one.equals(other) ? 0 : one.compareTo(other);
+    }
+
+    Optional<V> find(String key) {
+        return entries.find(new PersistentSortedSet.KeyRange<>(key.hashCode(), key.hashCode(), entry -> compare(entry.key(), key)))
+                .map(Entry::value);
+    }
+
+    /// The keys, in an order that depends only on the keys.
+    Stream<String> keys() {
+        return entries.all().stream().map(Entry::key);
+    }
+
+    /// Returns the map with other values for some keys.
+    ///
+    /// @param value gives the new value; empty removes the key
+    <C> PersistentStringMap<V> with(Map<String, C> changes, Function<C, Optional<V>> value) {
+        if (changes.isEmpty()) {
+            return this;
+        }
+        PersistentSortedSet.Editor<Entry<V>> editor = entries.edit();
+        changes.forEach((key, change) -> {
+            Optional<V> next = value.apply(change);
+            if (next.isPresent()) {
+                editor.put(new Entry<>(key, next.get()));
+            } else {
+                find(key).ifPresent(previous -> editor.remove(new Entry<>(key, previous)));
+            }
+        });
+        return new PersistentStringMap<>(editor.done());
+    }
+}

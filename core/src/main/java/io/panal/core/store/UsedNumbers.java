@@ -1,0 +1,111 @@
+package io.panal.core.store;
+
+import java.util.OptionalLong;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/// A set of numbers in use, such as addresses or slots. Immutable.
+///
+/// One word stores 64 numbers, so ten thousand need a few KiB. Numbers with several users are counted separately,
+/// because within a batch the next user may come before the last one is gone.
+public final class UsedNumbers {
+    static final UsedNumbers NONE = new UsedNumbers(TreePMap.empty(), TreePMap.empty(), 0);
+
+    private final PSortedMap<Long, Long> words;
+    private final PSortedMap<Long, Integer> again;
+    private final int count;
+
+    private UsedNumbers(PSortedMap<Long, Long> words, PSortedMap<Long, Integer> again, int count) {
+        this.words = words;
+        this.again = again;
+        this.count = count;
+    }
+
+    /// The first of the 64 numbers that share a word with `number`.
+    private static long first(long number) {
+        return number & -Long.SIZE;
+    }
+
+    private long word(long number) {
+        Long word = words.get(first(number));
+        return word == null ? 0 : word;
+    }
+
+    public boolean has(long number) {
+        return (word(number) >>> number & 1) == 1;
+    }
+
+    /// How many different numbers are in use.
+    public int count() {
+        return count;
+    }
+
+    /// @param more 1 if a user is added, -1 if one is removed
+    UsedNumbers moved(long number, int more) {
+        return more > 0 ? with(number) : without(number);
+    }
+
+    UsedNumbers with(long number) {
+        return has(number)
+                ? new UsedNumbers(words, again.plus(number, again.getOrDefault(number, 0) + 1), count)
+                : new UsedNumbers(words.plus(first(number), word(number) | 1L << number), again, count + 1);
+    }
+
+    UsedNumbers without(long number) {
+        Integer others = again.get(number);
+        if (others != null) {
+            return new UsedNumbers(words, others == 1 ? again.minus(number) : again.plus(number, others - 1), count);
+        }
+        if (!has(number)) {
+            return this;
+        }
+        long left = word(number) & ~(1L << number);
+        return new UsedNumbers(left == 0 ? words.minus(first(number)) : words.plus(first(number), left), again, count - 1);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof UsedNumbers numbers && words.equals(numbers.words) && again.equals(numbers.again);
+    }
+
+    @Override
+    public int hashCode() {
+        return words.hashCode() * 31 + again.hashCode();
+    }
+
+    /// How many numbers are in use between `from` and `to`, both included.
+    long count(long from, long to) {
+        return words.subMap(first(from), true, to, true).entrySet().stream()
+                .mapToLong(each -> Long.bitCount(each.getValue() & within(each.getKey(), from, to)))
+                .sum();
+    }
+
+    OptionalLong highest(long from, long to) {
+        for (var each = words.floorEntry(to); each != null && each.getKey() >= first(from); ) {
+            long word = each.getValue() & within(each.getKey(), from, to);
+            if (word != 0) {
+                return OptionalLong.of(each.getKey() + Long.SIZE - 1 - Long.numberOfLeadingZeros(word));
+            }
+            each = words.lowerEntry(each.getKey());
+        }
+        return OptionalLong.empty();
+    }
+
+    /// The first unused number between `from` and `to`, both included.
+    public OptionalLong free(long from, long to) {
+        for (long at = from; at <= to; at = first(at) + Long.SIZE) {
+            long word = ~word(at) & within(first(at), at, to);
+            if (word != 0) {
+                return OptionalLong.of(first(at) + Long.numberOfTrailingZeros(word));
+            }
+        }
+        return OptionalLong.empty();
+    }
+
+    /// A mask for those of 64 numbers that are between `from` and `to`.
+    private static long within(long first, long from, long to) {
+        long after = from <= first ? -1L : -1L << from;
+        long before = to >= first + Long.SIZE - 1 ? -1L : ~(-2L << to);
+        return after & before;
+    }
+}

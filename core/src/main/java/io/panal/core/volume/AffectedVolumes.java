@@ -1,0 +1,97 @@
+package io.panal.core.volume;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Lists the volumes that an action on one volume changes or copies, and the services that it disturbs.
+///
+/// An action takes its volumes from here, and so does its authorization. Each costs as much as it reaches.
+///
+/// @param names the names of the volumes, including those that no task has pinned yet
+public record AffectedVolumes(List<String> names) {
+    public AffectedVolumes {
+        names = names.stream().distinct().toList();
+    }
+
+    /// Returns what a move of a group reaches.
+    public static AffectedVolumes ofMove(VolumeClaims.Group group) {
+        return new AffectedVolumes(List.copyOf(group.names()));
+    }
+
+    /// Returns what the labels and the placement of a service reach if it mounts these volumes.
+    public static AffectedVolumes ofMounts(Collection<String> mounted, View view) {
+        Set<String> names = new TreeSet<>();
+        for (String name : mounted) {
+            if (!names.contains(name)) {
+                names.addAll(VolumeClaims.group(name, view).names());
+            }
+        }
+        return new AffectedVolumes(List.copyOf(names));
+    }
+
+    /// Returns what a failover reaches. Volumes keep their common standby after their services were removed.
+    public static AffectedVolumes ofFailover(Volume volume, View view) {
+        return of(StandbyGroup.of(volume, view).map(StandbyGroup::volumes).orElse(List.of(volume)).stream());
+    }
+
+    /// Returns what a backup reaches, beginning with the volume itself.
+    public static AffectedVolumes ofBackup(Volume volume, View view) {
+        return of(new AffectedVolumes(VolumeClaims.savedTogether(volume.name(), view))
+                .volumes(view).stream().filter(other -> other.owner().equals(volume.owner())));
+    }
+
+    /// Returns the volumes of the last good backup, which its check restores.
+    public static AffectedVolumes ofCheck(Volume volume, View view) {
+        Optional<String> backup = volume.backups().lastGood().map(Volume.Outcome::id);
+        return of(ofBackup(volume, view).volumes(view).stream()
+                .filter(other ->
+                        other.backups().lastGood().map(Volume.Outcome::id).equals(backup)));
+    }
+
+    /// Returns the volumes of the transfer or backup that is under way, which may no longer share a task.
+    public static AffectedVolumes ofCancel(Volume volume, View view) {
+        if (volume.transfer().isPresent()) {
+            Volume.Transfer transfer = volume.transfer().get();
+            return new AffectedVolumes(Stream.concat(
+                            view.volumesIn(transfer.id()).stream().map(Volume::name),
+                            transfer.backup().stream().flatMap(restore -> restore.together().stream()))
+                    .toList());
+        }
+        return volume.backups()
+                .current()
+                .map(run -> ofRun(volume, run.id(), view))
+                .orElse(of(Stream.of(volume)));
+    }
+
+    /// Returns the volumes that take part in one backup or check on this volume's node.
+    public static AffectedVolumes ofRun(Volume volume, String id, View view) {
+        return of(volume.owner().map(view::volumesOn).orElse(List.of(volume)).stream()
+                .filter(other -> other.backups().current().map(Volume.Run::id).equals(Optional.of(id))));
+    }
+
+    private static AffectedVolumes of(Stream<Volume> volumes) {
+        return new AffectedVolumes(volumes.map(Volume::name).toList());
+    }
+
+    /// Returns the volumes that are pinned.
+    public List<Volume> volumes(View view) {
+        return names.stream().flatMap(name -> view.volumeNamed(name).stream()).toList();
+    }
+
+    /// Returns each service that mounts any of the volumes, once.
+    public List<Service> services(View view) {
+        Set<Id<Service>> ids = new TreeSet<>();
+        for (String name : names) {
+            view.mounts().usersOf(name).forEach(user -> ids.add(user.service()));
+        }
+        return ids.stream().map(view.services()::require).toList();
+    }
+}

@@ -1,0 +1,100 @@
+package io.panal.core.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.ServiceSpec;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/// The expected texts are Go's, as dockerd 20.10.24 returns them, except for the names of types.
+class JsonShapeTest {
+    private static JsonNode fit(String body) {
+        return JsonShape.fit(Codec.JSON.parse(body.getBytes(StandardCharsets.UTF_8)), ServiceSpec.class)
+                .tree();
+    }
+
+    @Test
+    void aNameCountsWhateverItsCapitals() {
+        // The Python SDK writes the mode in lower-case letters.
+        assertThat(fit("{\"name\":\"a\",\"Mode\":{\"replicated\":{\"REPLICAS\":2}}}")
+                        .toString())
+                .isEqualTo("{\"Name\":\"a\",\"Mode\":{\"Replicated\":{\"Replicas\":2}}}");
+        assertThat(fit("{\"tasktemplate\":{\"containerspec\":{\"dnsconfig\":{\"nameservers\":[]}}}}")
+                        .toString())
+                .isEqualTo("{\"TaskTemplate\":{\"ContainerSpec\":{\"DNSConfig\":{\"Nameservers\":[]}}}}");
+    }
+
+    @Test
+    void aUsersOwnWordsKeepTheirCapitals() {
+        String body = "{\"Labels\":{\"name\":\"x\",\"Name\":\"y\"}}";
+
+        assertThat(fit(body).toString()).isEqualTo(body);
+    }
+
+    @Test
+    void aServicesUnknownFieldsGetWarningsInTheAnswer() {
+        String body = """
+                {"name":"low","Mode":{"mode":"REPLICATED","Replicated":{"Replicas":2}},
+                "TaskTemplate":{"ContainerSpec":{"Image":"web"},"Resources":{"Reservation":{"MemoryBytes":9}}}}""";
+        var request = new ApiRequest("POST", "/services/create", Query.parse(""), body, "");
+
+        var submit = (ApiResult.Submit)
+                new ClusterApi(() -> "id", new FakeKeys()).handle(request, Swarm.base(), Swarm.STANDING);
+
+        ServiceSpec spec = ((Command.CreateService) submit.command()).spec();
+        assertThat(spec.mode()).isEqualTo(new ServiceSpec.Mode.Replicated(Optional.of(2L)));
+        assertThat(spec.taskTemplate().resources().orElseThrow().reservations()).isEmpty();
+        assertThat(submit.outcome(new Response.Done("id", 1, List.of()))
+                        .body()
+                        .orElseThrow()
+                        .path("Warnings")
+                        .valueStream()
+                        .map(JsonNode::asString))
+                .containsExactly(
+                        "Mode.mode is ignored: this request has no such field.",
+                        "TaskTemplate.Resources.Reservation is ignored: this request has no such field.");
+    }
+
+    @Test
+    void nullSaysNothing() {
+        assertThat(fit("null").toString()).isEqualTo("{}");
+        assertThat(fit("{\"Name\":null,\"Mode\":null}").toString()).isEqualTo("{\"Name\":null,\"Mode\":null}");
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            []                                            | array into Go value of type swarm.ServiceSpec
+            {"Name":5}                                    | number into Go struct field ServiceSpec.Name of type string
+            {"Mode":"x"}                                  | string into Go struct field ServiceSpec.Mode of type swarm.Mode
+            {"Mode":{"Replicated":{"Replicas":-1}}}       | number -1 into Go struct field ReplicatedService.Mode.Replicated.Replicas of type uint64
+            {"Mode":{"Replicated":{"Replicas":"3"}}}      | string into Go struct field ReplicatedService.Mode.Replicated.Replicas of type uint64
+            {"Mode":{"Replicated":{"Replicas":1.5}}}      | number 1.5 into Go struct field ReplicatedService.Mode.Replicated.Replicas of type uint64
+            {"UpdateConfig":{"Parallelism":-1}}           | number -1 into Go struct field UpdateConfig.UpdateConfig.Parallelism of type uint64
+            {"EndpointSpec":{"Ports":[{"TargetPort":-1}]}} | number -1 into Go struct field PortConfig.EndpointSpec.Ports.TargetPort of type uint32
+            {"TaskTemplate":{"ContainerSpec":{"Env":"a"}}} | string into Go struct field ContainerSpec.TaskTemplate.ContainerSpec.Env of type []string
+            {"Labels":{"a":1}}                            | number into Go struct field ServiceSpec.Labels of type string
+            """)
+    void refusesAValueOfAnotherType(String body, String message) {
+        assertThatThrownBy(() -> fit(body))
+                .isInstanceOfSatisfying(
+                        ApiRefusal.class,
+                        refusal -> assertThat(refusal.response())
+                                .isEqualTo(ApiResult.HttpResult.refused(400, "json: cannot unmarshal " + message)));
+    }
+
+    @Test
+    void aNumberBelowZeroIsRefusedOnlyWhereTheApiHasNone() {
+        String body = "{\"UpdateConfig\":{\"Delay\":-1}}";
+
+        assertThat(fit(body).toString()).isEqualTo(body);
+    }
+}

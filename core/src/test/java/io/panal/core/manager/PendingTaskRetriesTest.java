@@ -1,0 +1,126 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.ClockJumps;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.allocator.Allocator;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.scheduler.Scheduler;
+import io.panal.core.manager.turn.Limits;
+import io.panal.core.manager.turn.Moment;
+import io.panal.core.manager.turn.IdGenerator;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Tasks without an address or node are not tried in each turn, and still never wait while they could go on.
+class PendingTaskRetriesTest {
+    /// Each node has four cores.
+    private static ServiceSpec spec(String name, int replicas, int cores, boolean isInNetwork) {
+        return read(
+                """
+                {"Name": "%s", "Mode": {"Replicated": {"Replicas": %d}}, "TaskTemplate": {"Networks": [%s],
+                "ContainerSpec": {"Image": "web:1"}, "Resources": {"Reservations": {"NanoCPUs": %d}}}}
+                """.formatted(name, replicas, isInNetwork ? "{\"Target\": \"net\"}" : "", cores * 1_000_000_000L),
+                ServiceSpec.class);
+    }
+
+    private static <T> T read(String json, Class<T> type) {
+        return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), type);
+    }
+
+    private static FakeCluster cluster(int batchChanges) {
+        FakeCluster cluster = FakeCluster.of(2, new Manager(Limits.DEFAULT.batching(batchChanges)));
+        cluster.ask(new Command.CreateNetwork(new Id<>("net"), read("""
+                {"Name": "net", "Driver": "overlay", "IPAM": {"Config": [{"Subnet": "10.7.0.0/28"}]}}
+                """, Network.NetworkSpec.class)));
+        return cluster;
+    }
+
+    private static Turn turn(FakeCluster cluster) {
+        return new Turn(cluster.view, new Moment(cluster.now, ClockJumps.NONE), new IdGenerator(1), Limits.DEFAULT);
+    }
+
+    @ParameterizedTest(name = "seed {0}, {1} changes in a batch")
+    @CsvSource({"1, 1200", "2, 1200", "3, 1200", "4, 4", "5, 4", "6, 4"})
+    void noTaskWaitsThatCouldGoOn(long seed, int batchChanges) {
+        var chance = new SplittableRandom(seed);
+        FakeCluster cluster = cluster(batchChanges);
+        List<Id<Service>> services = new ArrayList<>();
+        int waited = 0;
+        for (int step = 0; step < 40; step++) {
+            if (services.size() < 3) {
+                services.add(cluster.create(
+                        spec("web" + step, chance.nextInt(16), chance.nextInt(3), chance.nextBoolean())));
+            } else if (chance.nextBoolean()) {
+                cluster.ask(new Command.RemoveService(services.remove(chance.nextInt(services.size()))));
+            } else {
+                List<Node> nodes = List.copyOf(cluster.view.nodes().all());
+                cluster.updateNode(
+                        nodes.get(chance.nextInt(nodes.size())).id(),
+                        chance.nextInt(3) == 0 ? Node.Availability.DRAIN : Node.Availability.ACTIVE);
+            }
+            cluster.advance(Duration.ofSeconds(1));
+
+            for (Task task : cluster.view.tasks().all()) {
+                if (task.isDesired() && !task.isAssigned()) {
+                    waited++;
+                    assertThat(couldGoOn(task, cluster))
+                            .as("step %d: %s", step, task)
+                            .isFalse();
+                }
+            }
+        }
+        assertThat(waited).isPositive();
+    }
+
+    private static boolean couldGoOn(Task task, FakeCluster cluster) {
+        return task.status().state() == TaskState.NEW
+                ? new Allocator(turn(cluster)).respondsOtherwise(task)
+                : Scheduler.fitsOn(cluster.view.nodes().all(), cluster.view.revisionOf(task), cluster.view);
+    }
+
+    @Test
+    void theReasonOfEveryTaskFollowsTheNodesEvenIfOneBatchCannotChangeAll() {
+        FakeCluster cluster = cluster(4);
+        Id<Service> web = cluster.create(spec("web", 10, 5, false));
+        cluster.settle();
+
+        cluster.updateNode(FakeCluster.MANAGER, Node.Availability.PAUSE);
+        cluster.settle();
+
+        assertThat(cluster.live(web))
+                .hasSize(10)
+                .extracting(task -> task.status().err())
+                .containsOnly(
+                        "no suitable node (insufficient resources on 2 nodes; 1 node not available for new tasks)");
+    }
+
+    @Test
+    void aTurnForAnotherServiceReadsNoneOfThem() {
+        FakeCluster cluster = cluster(1_200);
+        cluster.create(spec("unplaced", 10, 5, false));
+        cluster.create(spec("unaddressed", 20, 0, true));
+        Id<Service> other = cluster.create(spec("other", 1, 0, false));
+        Turn turn = turn(cluster.settle());
+
+        assertThat(PendingTaskRetries.due(turn, List.of(other), new Allocator(turn))).isEmpty();
+        assertThat(turn.waiting()).isEmpty();
+        assertThat(turn.view().revisionsUnplaced()).hasSize(1);
+        assertThat(turn.view().revisionsUnaddressed()).hasSize(1);
+    }
+}

@@ -1,0 +1,84 @@
+package io.panal.core.manager.volumes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.ClockJumps;
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.manager.turn.Limits;
+import io.panal.core.manager.turn.Moment;
+import io.panal.core.manager.turn.IdGenerator;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Volume;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import io.panal.core.store.View;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
+
+class VolumeReportHandlerTest {
+    private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Volume MOVING = Volume.named(new Id<>("volume"), "rows", Map.of())
+            .pinnedTo(Node.admitted(new Id<>("owner"), Node.Role.WORKER, "10.0.0.1"))
+            .withTransfer(Volume.Transfer.begun("move", new Id<>("target"), Optional.empty())
+                    .in(Volume.Phase.FINISHING));
+
+    private static boolean changes(String node, long epoch, VolumeReports.OrderStatus news) {
+        View view = View.EMPTY.after(new Batch(NOW, List.of(new Change.Put(MOVING))));
+        var turn = new Turn(view, new Moment(NOW, ClockJumps.NONE), new IdGenerator(1), Limits.DEFAULT);
+        VolumeReportHandler.apply(new Id<>(node), List.of(new VolumeReports.Report(MOVING.id(), epoch, news)), turn);
+        return !turn.draft().isEmpty();
+    }
+
+    private static VolumeReports.OrderStatus done(String transfer, Volume.Phase phase) {
+        return new VolumeReports.Copied(transfer, phase, new Volume.Progress(0, 0, true));
+    }
+
+    @Test
+    void onlyTheOwnerOfThePresentEpochIsBelievedAboutTheData() {
+        for (VolumeReports.OrderStatus news :
+                List.of(new VolumeReports.Gone(), new VolumeReports.Missing(), new VolumeReports.Kept(1, 5, ""))) {
+            assertThat(changes("owner", 1, news)).isTrue();
+            assertThat(changes("owner", 0, news)).isFalse();
+            assertThat(changes("target", 1, news)).isFalse();
+        }
+    }
+
+    @Test
+    void onlyTheTargetEndsAPhaseAndOnlyThePresentOne() {
+        assertThat(changes("target", 1, done("move", Volume.Phase.FINISHING))).isTrue();
+        assertThat(changes("target", 1, done("move", Volume.Phase.COPYING))).isFalse();
+        assertThat(changes("target", 1, done("earlier", Volume.Phase.FINISHING)))
+                .isFalse();
+        assertThat(changes("stranger", 1, done("move", Volume.Phase.FINISHING))).isFalse();
+        assertThat(changes("stranger", 1, new VolumeReports.Failed("move", "no")))
+                .isFalse();
+    }
+
+    @Test
+    void aLaterCopyTakesOverOnlyAfterTheSwarmWasRestored() {
+        Node other = Node.admitted(new Id<>("other"), Node.Role.WORKER, "10.0.0.2");
+        BiFunction<Volume, Long, Volume> told = (volume, epoch) -> {
+            View view = View.EMPTY.after(new Batch(NOW, List.of(new Change.Put(other), new Change.Put(volume))));
+            var turn = new Turn(view, new Moment(NOW, ClockJumps.NONE), new IdGenerator(1), Limits.DEFAULT);
+            VolumeReportHandler.apply(
+                    other.id(),
+                    List.of(new VolumeReports.Report(volume.id(), epoch, new VolumeReports.Unordered())),
+                    turn);
+            return turn.view().volumes().require(volume.id());
+        };
+
+        assertThat(told.apply(MOVING, 3L).owner()).isEqualTo(MOVING.owner());
+        assertThat(told.apply(MOVING.restored(), 1L).owner()).isEqualTo(MOVING.owner());
+        Volume found = told.apply(MOVING.restored(), 3L);
+        assertThat(found.owner()).contains(other.id());
+        assertThat(found.home().epoch()).isEqualTo(3);
+        assertThat(found.home().former()).containsExactly(new Volume.PreviousOwner(new Id<>("owner"), false));
+        assertThat(found.transfer()).isEmpty();
+    }
+}

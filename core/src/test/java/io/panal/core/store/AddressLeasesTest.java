@@ -1,0 +1,90 @@
+package io.panal.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.model.Guest;
+import io.panal.core.model.Id;
+import io.panal.core.model.Ipv4Addresses;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Task;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class AddressLeasesTest {
+    private static final Id<Network> NETWORK = new Id<>("network");
+    private static final long FIRST = Ipv4Addresses.number("10.0.0.0");
+    private static final int SIZE = 300;
+
+    private static Change.Put held(int holder, long address) {
+        String text = "10.0.%d.%d/16".formatted(address - FIRST >> 8, address - FIRST & 255);
+        return new Change.Put(Guest.arrived(
+                new Id<>("guest" + holder),
+                new Id<Node>("node"),
+                "container",
+                new Task.Attachment(NETWORK, List.of(text, "fd00::1/64"), List.of())));
+    }
+
+    /// Leases equal the result of a search through all owners, however these change.
+    @Test
+    void leasesFollowTheirOwners() {
+        Random random = new Random(7);
+        TreeMap<Integer, Long> owners = new TreeMap<>();
+        View view = View.EMPTY;
+        for (int step = 0; step < 3_000; step++) {
+            int owner = random.nextInt(SIZE);
+            long address = FIRST + random.nextInt(SIZE);
+            boolean comes = random.nextInt(3) > 0 && !owners.containsValue(address);
+            Change change = comes ? held(owner, address) : new Change.Delete("guest", "guest" + owner);
+            if (comes) {
+                owners.put(owner, address);
+            } else {
+                owners.remove(owner);
+            }
+            view = view.after(new Batch(Instant.EPOCH, List.of(change)));
+
+            check(view.leases(), new TreeSet<>(owners.values()), FIRST + random.nextInt(SIZE), FIRST + SIZE);
+        }
+        check(Snapshot.read(Snapshot.write(view)).leases(), new TreeSet<>(owners.values()), FIRST, FIRST + SIZE);
+    }
+
+    /// A batch contains its changes in the order of their kinds and ids.
+    @Test
+    void anAddressThatChangesHandsIsTakenWhoeverComesFirst() {
+        View before = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(held(2, FIRST))));
+
+        View after =
+                before.after(new Batch(Instant.EPOCH, List.of(held(1, FIRST), new Change.Delete("guest", "guest2"))));
+        View free = after.after(new Batch(Instant.EPOCH, List.of(new Change.Delete("guest", "guest1"))));
+
+        assertThat(after.leases().isTaken(NETWORK, FIRST)).isTrue();
+        assertThat(free.leases().isTaken(NETWORK, FIRST)).isFalse();
+    }
+
+    @Test
+    void theAddressThatWasGivenLastIsRememberedWhenItIsFreeAgain() {
+        View given = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(held(1, FIRST + 4), held(2, FIRST + 2))));
+        View free = given.after(new Batch(Instant.EPOCH, List.of(new Change.Delete("guest", "guest2"))));
+
+        assertThat(free.leases().latest(NETWORK, FIRST, FIRST + SIZE)).hasValue(FIRST + 2);
+        assertThat(Snapshot.read(Snapshot.write(free)).leases().latest(NETWORK, FIRST, FIRST + SIZE))
+                .hasValue(FIRST + 2);
+        assertThat(free.leases().latest(NETWORK, FIRST + 3, FIRST + SIZE)).hasValue(FIRST + 4);
+        assertThat(free.leases().latest(NETWORK, FIRST + 5, FIRST + SIZE)).isEmpty();
+    }
+
+    private static void check(AddressLeases leases, TreeSet<Long> taken, long from, long to) {
+        var within = taken.subSet(from, true, to, true);
+        assertThat(leases.count(NETWORK, from, to)).isEqualTo(within.size());
+        assertThat(leases.isTaken(NETWORK, from)).isEqualTo(taken.contains(from));
+        long free = from;
+        while (taken.contains(free)) {
+            free++;
+        }
+        assertThat(leases.free(NETWORK, from, to).orElse(to + 1)).isEqualTo(free);
+    }
+}

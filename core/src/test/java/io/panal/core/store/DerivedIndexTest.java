@@ -1,0 +1,200 @@
+package io.panal.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Meta;
+import io.panal.core.model.Node;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.PortConfig.Protocol;
+import io.panal.core.model.PortConfig.PublishMode;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// After any sequence of batches, the derived values equal the results of a search through all objects.
+class DerivedIndexTest {
+    private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
+    private static final int MOST = 6;
+
+    private SplittableRandom chance = new SplittableRandom();
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void isWhatAWalkThroughAllObjectsFinds(long seed) {
+        chance = new SplittableRandom(seed);
+        View view = View.EMPTY;
+        for (int step = 0; step < 400; step++) {
+            Draft draft = new Draft(view, NOW.plusSeconds(step));
+            for (int change = chance.nextInt(8); change >= 0; change--) {
+                change(draft);
+            }
+            check(draft.view());
+            View single = view.after(new Batch(draft.at(), List.of()));
+            for (Change change : draft.changes()) {
+                single = single.after(new Batch(draft.at(), List.of(change)));
+            }
+            view = view.after(draft.batch());
+            check(view);
+            assertThat(Snapshot.write(view)).isEqualTo(Snapshot.write(single));
+        }
+        check(Snapshot.read(Snapshot.write(view)));
+        assertThat(view.tasks().all()).isNotEmpty();
+    }
+
+    private <T> Id<T> any(String kind) {
+        return new Id<>(kind + chance.nextInt(MOST));
+    }
+
+    private void change(Draft draft) {
+        View view = draft.view();
+        switch (chance.nextInt(10)) {
+            case 0 -> draft.put(Node.admitted(any("node"), Node.Role.WORKER, "192.168.0.1"));
+            case 1 -> draft.delete(Kind.NODE, any("node"));
+            case 2 -> revise(draft);
+            case 3, 4, 5 -> {
+                List<Revision> revisions = List.copyOf(view.revisions().all());
+                if (!revisions.isEmpty()) {
+                    Revision revision = revisions.get(chance.nextInt(revisions.size()));
+                    int slot = chance.nextInt(MOST);
+                    draft.put(Task.created(
+                            new Id<>("task" + chance.nextInt(1_000_000)),
+                            new Task.Origin(revision.serviceId(), slot, revision.id(), 0),
+                            TaskState.RUNNING,
+                            NOW));
+                }
+            }
+            default -> {
+                List<Task> tasks = List.copyOf(view.tasks().all());
+                if (!tasks.isEmpty()) {
+                    advance(tasks.get(chance.nextInt(tasks.size())), draft);
+                }
+            }
+        }
+    }
+
+    /// Like the leader, keeps a revision as long as a task uses it, and never changes it.
+    private void revise(Draft draft) {
+        Id<Revision> id = any("revision");
+        boolean isUsed = draft.view().loads().isUsed(id);
+        if (draft.view().revisions().find(id).isEmpty()) {
+            String json = """
+                {"Resources": {"Reservations": {"NanoCPUs": %d, "MemoryBytes": %d, "GenericResources":
+                [{"DiscreteResourceSpec": {"Kind": "gpu", "Value": 1}}]}}}
+                """.formatted(chance.nextInt(3), chance.nextInt(3));
+            TaskSpec spec = Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), TaskSpec.class);
+            PortConfig port = new PortConfig("", Protocol.TCP, 80, 80 + chance.nextInt(2), PublishMode.HOST);
+            draft.put(new Revision(id, Meta.UNSTAMPED, any("service"), spec, List.of(port), ""));
+        } else if (!isUsed) {
+            draft.delete(Kind.REVISION, id);
+        }
+    }
+
+    private void advance(Task task, Draft draft) {
+        if (task.isEnded() || chance.nextInt(6) == 0) {
+            draft.delete(Kind.TASK, task.id());
+        } else if (!task.isAssigned()) {
+            draft.put(task.assignedTo(any("node"), NOW));
+        } else if (chance.nextInt(3) == 0) {
+            draft.put(task.withDesiredState(task.isDesired() ? TaskState.SHUTDOWN : TaskState.REMOVE));
+        } else {
+            TaskState next = List.of(TaskState.RUNNING, TaskState.FAILED, TaskState.COMPLETE)
+                    .get(chance.nextInt(3));
+            draft.put(task.seen(TaskStatus.of(NOW, next, "")));
+        }
+    }
+
+    private static void check(View view) {
+        List<Task> all = List.copyOf(view.tasks().all());
+        assertThat(all).isSortedAccordingTo(Comparator.comparing(Task::id));
+        for (int i = 0; i < MOST; i++) {
+            services(new Id<>("service" + i), all, view);
+            nodes(new Id<>("node" + i), all, view);
+            Id<Revision> revision = new Id<>("revision" + i);
+            List<Task> made = all.stream()
+                    .filter(task -> task.origin().revision().equals(revision))
+                    .toList();
+            assertThat(view.loads().isUsed(revision)).isEqualTo(!made.isEmpty());
+            same(
+                    view.failuresOf(revision),
+                    made.stream()
+                            .filter(task -> task.status().state() == TaskState.FAILED)
+                            .toList());
+        }
+        same(
+                view.tasksWaiting(List.of()),
+                all.stream()
+                        .filter(task -> task.isDesired() && !task.isAssigned())
+                        .toList());
+        same(
+                view.loads().ranking(),
+                view.nodes().all().stream()
+                        .map(node -> view.loads().of(node.id()))
+                        .sorted(Comparator.comparingInt(Load::tasks).thenComparing(Load::node))
+                        .toList());
+    }
+
+    /// AssertJ's `containsExactly` compares each element with every other, which would take most of this test's
+    /// time.
+    private static <T> void same(Iterable<T> derived, List<T> found) {
+        assertThat(StreamSupport.stream(derived.spliterator(), false).toList()).isEqualTo(found);
+    }
+
+    private static void services(Id<Service> service, List<Task> all, View view) {
+        List<Task> ofService =
+                all.stream().filter(task -> task.serviceId().equals(service)).toList();
+        same(
+                view.tasksOf(service).stream()
+                        .sorted(Comparator.comparing(Task::id))
+                        .toList(),
+                ofService);
+        List<Integer> slots = new ArrayList<>();
+        for (int slot = 0; slot < MOST; slot++) {
+            int number = slot;
+            List<Task> inSlot = ofService.stream()
+                    .filter(task -> task.origin().slot() == number)
+                    .toList();
+            same(view.tasksIn(service, slot, ""), inSlot);
+            if (inSlot.stream().anyMatch(task -> task.desiredState() != TaskState.REMOVE)) {
+                slots.add(slot);
+            }
+            assertThat(view.countOf(service).taken().has(slot)).isEqualTo(slots.contains(slot));
+        }
+        assertThat(view.countOf(service).taken().count()).isEqualTo(slots.size());
+        assertThat(view.countOf(service).live())
+                .isEqualTo((int) ofService.stream().filter(Task::isLive).count());
+        assertThat(view.countOf(service).running()).isEqualTo((int) ofService.stream()
+                .filter(task -> task.status().state() == TaskState.RUNNING)
+                .count());
+    }
+
+    private static void nodes(Id<Node> node, List<Task> all, View view) {
+        List<Task> held = all.stream()
+                .filter(task -> task.nodeId().filter(node::equals).isPresent() && !task.isEnded())
+                .toList();
+        Load load = Load.none(node);
+        for (Task task : held) {
+            load = load.moved(Reservation.of(view.revisionOf(task)), 1, task.isDesired() ? 1 : 0);
+        }
+        assertThat(view.loads().of(node)).isEqualTo(load);
+        for (int i = 0; i < MOST; i++) {
+            Id<Service> service = new Id<>("service" + i);
+            assertThat(view.loads().share(service, node)).isEqualTo((int) held.stream()
+                    .filter(task -> task.isDesired() && task.serviceId().equals(service))
+                    .count());
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.panal.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PersistentSortedSetTest {
+    /// Many elements have the same number.
+    private static final PersistentSortedSet.Order<Integer> ORDER =
+            new PersistentSortedSet.Order<>(value -> value / 7, Comparator.naturalOrder());
+
+    /// @param within the range of values: with 50, elements are often added and removed again; 5,000 give several
+    ///     levels
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50, 5_000})
+    void holdsWhatASortedSetHoldsWhateverIsPutInAndTakenOut(int within) {
+        var chance = new SplittableRandom(within);
+        TreeSet<Integer> expected = new TreeSet<>();
+        PersistentSortedSet<Integer> sorted = PersistentSortedSet.by(ORDER);
+        for (int step = 0; step < 20_000; step++) {
+            int value = chance.nextInt(within);
+            // The set grows at first, and is empty in the end.
+            boolean puts = chance.nextInt(20_000) > step;
+            PersistentSortedSet<Integer> previous = sorted;
+            int previousSize = expected.size();
+            sorted = changed(sorted, value, puts);
+            boolean isOther = puts ? expected.add(value) : expected.remove(value);
+            assertThat(previous.size()).isEqualTo(previousSize);
+            assertThat(sorted.size())
+                    .isEqualTo(expected.size())
+                    .isEqualTo(previousSize + (isOther ? puts ? 1 : -1 : 0));
+            assertThat(sorted.find(ORDER.of(value)).isPresent()).isEqualTo(puts);
+            if (step % 500 == 0) {
+                assertThat(sorted.all()).containsExactlyElementsOf(expected);
+                assertThat(sorted.in(
+                                new PersistentSortedSet.KeyRange<>(0, within, element -> Integer.compare(element / 10, value / 10))))
+                        .containsExactlyElementsOf(expected.subSet(value / 10 * 10, value / 10 * 10 + 10));
+            }
+        }
+    }
+
+    private static PersistentSortedSet<Integer> changed(PersistentSortedSet<Integer> sorted, int value, boolean puts) {
+        PersistentSortedSet.Editor<Integer> editor = sorted.edit();
+        edit(editor, value, puts);
+        return editor.done();
+    }
+
+    private static void edit(PersistentSortedSet.Editor<Integer> editor, int value, boolean puts) {
+        if (puts) {
+            editor.put(value);
+        } else {
+            editor.remove(value);
+        }
+    }
+
+    /// @param most changes at once; they fall into a narrow or a wide range, so that whole branches come and go
+    @ParameterizedTest
+    @ValueSource(ints = {3, 100, 20_000})
+    void manyChangesAtOnceGiveWhatTheyGiveOneByOneAndLeaveTheFormerSetAlone(int most) {
+        var chance = new SplittableRandom(most);
+        TreeSet<Integer> expected = new TreeSet<>();
+        PersistentSortedSet<Integer> sorted = PersistentSortedSet.by(ORDER);
+        for (int round = 0; round < 200; round++) {
+            List<Integer> before = List.copyOf(expected);
+            PersistentSortedSet<Integer> previous = sorted;
+            PersistentSortedSet.Editor<Integer> editor = sorted.edit();
+            int range = 1 + chance.nextInt(most);
+            int from = chance.nextInt(most);
+            int putsOfFour = chance.nextInt(5);
+            for (int i = chance.nextInt(2 * most); i > 0; i--) {
+                int value = from + chance.nextInt(range);
+                boolean puts = chance.nextInt(4) < putsOfFour;
+                edit(editor, value, puts);
+                boolean _ = puts ? expected.add(value) : expected.remove(value);
+            }
+            sorted = editor.done();
+
+            assertThat(List.copyOf(previous.all())).isEqualTo(before);
+            assertThat(List.copyOf(sorted.all())).isEqualTo(List.copyOf(expected));
+            assertThat(sorted.find(ORDER.of(from)).isPresent()).isEqualTo(expected.contains(from));
+            assertThat(sorted.in(new PersistentSortedSet.KeyRange<>(0, 2L * most, element -> element < from ? 0 : 1)))
+                    .hasSameSizeAs(expected.headSet(from));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 33, 40_000})
+    void whatComesInOrderStaysInOrder(int count) {
+        PersistentSortedSet<Integer> sorted = PersistentSortedSet.by(ORDER);
+        for (int i = 0; i < count; i++) {
+            sorted = changed(sorted, i, true);
+        }
+        int expected = 0;
+        for (int each : sorted.all()) {
+            assertThat(each).isEqualTo(expected++);
+        }
+        assertThat(expected).isEqualTo(count);
+    }
+}

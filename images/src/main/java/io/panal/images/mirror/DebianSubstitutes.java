@@ -1,0 +1,34 @@
+package io.panal.images.mirror;
+
+import io.panal.images.debian.DebianImages;
+import io.panal.images.layout.OciLayout;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.Substitutes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Images built from Debian's packages, with the names of the public registry.
+///
+/// @param cache the directory where they are kept
+public record DebianSubstitutes(Path cache) implements Substitutes {
+    private static final String DESCRIPTION = "org.opencontainers.image.description";
+
+    @Override
+    public Optional<Substitute> find(Reference name, Consumer<String> progress) throws IOException {
+        if (!name.domain().equals(Reference.DEFAULT_DOMAIN)) {
+            return Optional.empty();
+        }
+        Optional<OciLayout> image = DebianImages.find(name.path(), name.tag().orElse("latest"), cache, progress);
+        return image.isEmpty() ? Optional.empty() : Optional.of(substitute(image.get()));
+    }
+
+    private static Substitute substitute(OciLayout image) throws IOException {
+        String origin = image.image().descriptor().annotations().getOrDefault(DESCRIPTION, "an image made here");
+        return new Substitute(
+                image,
+                image.manifest(),
+                origin.substring(0, 1).toLowerCase(java.util.Locale.ROOT) + origin.substring(1));
+    }
+}

@@ -1,0 +1,51 @@
+package io.panal.images.outside;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Finds the files with the authorities that this host trusts: one bundle, and all files of some directories.
+///
+/// Source: the places where Go's `crypto/x509` looks on Linux, and so dockerd.
+final class SystemCas {
+    static final String FILE = "SSL_CERT_FILE";
+    static final String DIRECTORIES = "SSL_CERT_DIR";
+
+    private static final List<String> USUAL_BUNDLES = List.of(
+            "/etc/ssl/certs/ca-certificates.crt",
+            "/etc/pki/tls/certs/ca-bundle.crt",
+            "/etc/ssl/ca-bundle.pem",
+            "/etc/pki/tls/cacert.pem",
+            "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+            "/etc/ssl/cert.pem");
+    private static final String USUAL_DIRECTORIES = "/etc/ssl/certs:/etc/pki/tls/certs";
+
+    private final List<String> bundles;
+    private final List<String> directories;
+
+    SystemCas(Map<String, String> environment) {
+        String file = environment.getOrDefault(FILE, "");
+        String named = environment.getOrDefault(DIRECTORIES, "");
+        bundles = file.isEmpty() ? USUAL_BUNDLES : List.of(file);
+        directories = Stream.of((named.isEmpty() ? USUAL_DIRECTORIES : named).split(":", -1))
+                .filter(directory -> !directory.isEmpty())
+                .toList();
+    }
+
+    /// The files as they are now, each once, however many links lead to it.
+    List<CertificateFile> files() throws IOException {
+        List<Path> paths = new ArrayList<>();
+        bundles.stream().map(Path::of).filter(Files::isReadable).findFirst().ifPresent(paths::add);
+        for (String name : directories) {
+            Path directory = Path.of(name);
+            if (Files.isReadable(directory)) {
+                paths.addAll(CertificateFile.list(directory));
+            }
+        }
+        return CertificateFile.distinct(paths);
+    }
+}

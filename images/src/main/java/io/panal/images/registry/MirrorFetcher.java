@@ -1,0 +1,116 @@
+package io.panal.images.registry;
+
+import io.panal.images.manifest.Manifest;
+import io.panal.kernel.system.Interrupts;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Downloads images from the [Upstream], once for all clients that wait for them.
+final class MirrorFetcher implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(MirrorFetcher.class.getName());
+    /// Clients wait at least 30 s for the beginning of an answer.
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    /// The limit for one image, however slowly it arrives.
+    private static final Duration TOTAL_TIMEOUT = Duration.ofHours(1);
+
+    private static final int MOST_AT_ONCE = 20;
+
+    private final RegistryStorage storage;
+    private final Upstream upstream;
+    private final Duration longest;
+    private final Map<String, Future<?>> coming = new ConcurrentHashMap<>();
+    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("mirror-", 0).factory());
+    private volatile String registry = "";
+
+    MirrorFetcher(RegistryStorage storage, Upstream upstream) {
+        this(storage, upstream, TOTAL_TIMEOUT);
+    }
+
+    MirrorFetcher(RegistryStorage storage, Upstream upstream, Duration longest) {
+        this.longest = longest;
+        this.storage = storage;
+        this.upstream = upstream;
+    }
+
+    void listeningOn(InetSocketAddress address) {
+        registry = address.getAddress().getHostAddress() + ":" + address.getPort();
+    }
+
+    /// Waits until the tag is up to date with the upstream, if possible.
+    ///
+    /// @param preference the request's header `Prefer`, which may ask for a shorter wait (RFC 7240, section 4.3)
+    /// @throws RegistryFailure if this takes too long; the client should ask again
+    void await(String path, String tag, String preference) throws IOException, RegistryFailure {
+        if (upstream.equals(Upstream.NONE)) {
+            return;
+        }
+        String key = path + ":" + tag;
+        if (coming.size() >= MOST_AT_ONCE && !coming.containsKey(key)) {
+            throw new RegistryFailure(
+                    RegistryFailure.Code.TOOMANYREQUESTS,
+                    "%d images are being fetched: try again".formatted(MOST_AT_ONCE));
+        }
+        Future<?> arrival = coming.computeIfAbsent(key, _ -> threads.submit(() -> bringInTime(path, tag)));
+        long seconds = preference.matches("wait=\\d")
+                ? Long.parseLong(preference.substring("wait=".length()))
+                : TIMEOUT.toSeconds();
+        try {
+            arrival.get(seconds, TimeUnit.SECONDS);
+        } catch (TimeoutException _) {
+            throw new RegistryFailure(RegistryFailure.Code.TOOMANYREQUESTS, key + " is being fetched: try again");
+        } catch (ExecutionException failed) {
+            throw new IllegalStateException("a mirror's download failed", failed);
+        } catch (InterruptedException _) {
+            throw Interrupts.failure("the registry is stopping");
+        }
+    }
+
+    private void bringInTime(String path, String tag) {
+        Future<?> errand = threads.submit(() -> {
+            upstream.bring(registry, path, tag, isHere(path, tag));
+            return path;
+        });
+        try {
+            errand.get(longest.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException failed) {
+            missed(path, tag, String.valueOf(failed.getCause()));
+        } catch (TimeoutException _) {
+            missed(path, tag, "it did not arrive within %d s".formatted(longest.toSeconds()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            errand.cancel(true);
+            // Also if nobody waits any more: otherwise strangers could fill the map with names.
+            coming.remove(path + ":" + tag);
+        }
+    }
+
+    private static void missed(String path, String tag, String reason) {
+        LOG.log(Level.INFO, () -> "image not mirrored path=%s tag=%s reason=%s".formatted(path, tag, reason));
+    }
+
+    private boolean isHere(String path, String tag) throws IOException {
+        try {
+            Manifest _ = storage.manifest(path, tag);
+            return true;
+        } catch (RegistryFailure _) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

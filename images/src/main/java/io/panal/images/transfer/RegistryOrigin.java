@@ -1,0 +1,68 @@
+package io.panal.images.transfer;
+
+import io.panal.images.client.RegistryException;
+import io.panal.images.client.Repository;
+import io.panal.images.manifest.Descriptor;
+import io.panal.images.manifest.Manifest;
+import io.panal.kernel.system.HeldLock;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// An image in its registry or a mirror, which are contacted when something is first needed.
+final class RegistryOrigin implements Origin {
+    private static final int ATTEMPTS = 5;
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+
+    private final ImageSources sources;
+    private final ReentrantLock asking = new ReentrantLock();
+    private @Nullable Repository known;
+
+    RegistryOrigin(ImageSources sources) {
+        this.sources = sources;
+    }
+
+    private Repository repository() throws IOException {
+        try (var _ = HeldLock.lock(asking)) {
+            Repository repository = known;
+            if (repository == null) {
+                repository = sources.chosen();
+                known = repository;
+            }
+            return repository;
+        }
+    }
+
+    @Override
+    public Optional<Descriptor> resolve(String selector) throws IOException {
+        return repository().resolve(selector);
+    }
+
+    @Override
+    public Manifest manifest(String selector) throws IOException {
+        return repository().manifest(selector);
+    }
+
+    @Override
+    public InputStream blob(Descriptor blob, long offset) throws IOException {
+        return repository().blob(blob, offset);
+    }
+
+    @Override
+    public void arrived(Descriptor part) {
+        // Registries need no notification.
+    }
+
+    /// If a registry refuses a request, it will refuse it again.
+    @Override
+    public Optional<Duration> again(Descriptor blob, int failures, IOException reason) {
+        boolean isFinal =
+                reason instanceof RegistryException refusal && refusal.kind() != RegistryException.Kind.UNREACHABLE;
+        return isFinal || failures >= ATTEMPTS
+                ? Optional.empty()
+                : Optional.of(FIRST_PAUSE.multipliedBy(1L << (failures - 1)));
+    }
+}

@@ -1,0 +1,51 @@
+package io.panal.images.transfer;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Reports the steps of making a substitute, and repeats a long one: Testcontainers 2.0 cancels a pull after 30 s
+/// without a line that has a `progressDetail`.
+final class SubstituteBuildProgress implements AutoCloseable {
+    private static final Executor LATER =
+            CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS, Thread::startVirtualThread);
+
+    private final String id;
+    private final Consumer<PullProgress> progress;
+    private final long began = System.nanoTime();
+    private String step = "";
+    private boolean isClosed;
+
+    /// @param id the id of the lines; a terminal shows only the last line of each
+    SubstituteBuildProgress(String id, Consumer<PullProgress> progress) {
+        this.id = id;
+        this.progress = progress;
+    }
+
+    synchronized void step(String next) {
+        if (step.isEmpty()) {
+            LATER.execute(this::repeat);
+        }
+        step = next;
+        report();
+    }
+
+    private synchronized void repeat() {
+        if (!isClosed) {
+            report();
+            LATER.execute(this::repeat);
+        }
+    }
+
+    private void report() {
+        long seconds = Duration.ofNanos(System.nanoTime() - began).toSeconds();
+        progress.accept(PullProgress.step(id, "Making the image from packages: %s (%d s)".formatted(step, seconds)));
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,98 @@
+package io.panal.kernel.crypto;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SymbolLookup;
+import java.lang.invoke.MethodHandle;
+import java.util.Optional;
+
+/// Functions of `libcrypto.so.3`, as its manual pages describe them.
+///
+/// They read and write Java arrays directly. The garbage collector must wait during such a call, so each call
+/// processes at most [#PIECE] bytes.
+final class LibCrypto {
+    static final int PIECE = 256 << 10;
+
+    private static final Linker LINKER = Linker.nativeLinker();
+    private static final Optional<SymbolLookup> NAMES = open("libcrypto.so.3");
+
+    private LibCrypto() {}
+
+    private static Optional<SymbolLookup> open(String library) {
+        try {
+            return Optional.of(SymbolLookup.libraryLookup(library, Arena.global()));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    static boolean isInstalled() {
+        return NAMES.isPresent();
+    }
+
+    /// @param shape result and arguments; each function returns 1 for success
+    static MethodHandle function(String name, FunctionDescriptor shape) {
+        return LINKER.downcallHandle(NAMES.orElseThrow().findOrThrow(name), shape, Linker.Option.critical(true));
+    }
+
+    static void check(String function, int result) {
+        if (result != 1) {
+            throw new IllegalStateException("OpenSSL's function %s failed".formatted(function));
+        }
+    }
+
+    static IllegalStateException broken(Throwable impossible) {
+        return impossible instanceof IllegalStateException known
+                ? known
+                : new IllegalStateException("could not call an OpenSSL function", impossible);
+    }
+
+    /// SHA-256 with its state in a Java array, so that no native memory must be freed.
+    static final class Hash {
+        /// `SHA256_CTX` has 28 words of 4 bytes.
+        static final int STATE_WORDS = 28;
+
+        private static final MethodHandle INIT = function("SHA256_Init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+        private static final MethodHandle UPDATE =
+                function("SHA256_Update", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, JAVA_LONG));
+        private static final MethodHandle FINAL =
+                function("SHA256_Final", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+
+        private Hash() {}
+
+        static void begin(int[] state) {
+            try {
+                check("SHA256_Init", (int) INIT.invokeExact(MemorySegment.ofArray(state)));
+            } catch (Throwable impossible) {
+                throw broken(impossible);
+            }
+        }
+
+        static void add(int[] state, MemorySegment bytes) {
+            MemorySegment into = MemorySegment.ofArray(state);
+            try {
+                for (long done = 0; done < bytes.byteSize(); done += PIECE) {
+                    long length = Math.min(PIECE, bytes.byteSize() - done);
+                    check("SHA256_Update", (int) UPDATE.invokeExact(into, bytes.asSlice(done, length), length));
+                }
+            } catch (Throwable impossible) {
+                throw broken(impossible);
+            }
+        }
+
+        static void end(int[] state, byte[] hash) {
+            try {
+                check("SHA256_Final", (int)
+                        FINAL.invokeExact(MemorySegment.ofArray(hash), MemorySegment.ofArray(state)));
+            } catch (Throwable impossible) {
+                throw broken(impossible);
+            }
+        }
+    }
+}

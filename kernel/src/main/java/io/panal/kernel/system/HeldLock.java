@@ -1,0 +1,31 @@
+package io.panal.kernel.system;
+
+import java.util.concurrent.locks.Lock;
+
+/// Holds a lock until the end of a block: `try (var _ = Held.lock(lock))`.
+///
+/// The statement's `catch` and `finally` clauses run without the lock.
+public final class HeldLock implements AutoCloseable {
+    private final Lock lock;
+
+    private HeldLock(Lock lock) {
+        this.lock = lock;
+    }
+
+    public static HeldLock lock(Lock lock) {
+        var held = new HeldLock(lock);
+        lock.lock();
+        return held;
+    }
+
+    public static HeldLock lockInterruptibly(Lock lock) throws InterruptedException {
+        var held = new HeldLock(lock);
+        lock.lockInterruptibly();
+        return held;
+    }
+
+    @Override
+    public void close() {
+        lock.unlock();
+    }
+}

@@ -1,0 +1,26 @@
+package io.panal.kernel.system;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// Asks several parties at the same time.
+public final class ParallelQueries {
+    private ParallelQueries() {}
+
+    /// @return the responses in the order of the parties; late ones are cancelled and not awaited
+    public static <P, R> List<Future<R>> askAll(List<P> parties, Function<P, Callable<R>> question, Duration timeout)
+            throws InterruptedException {
+        ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            return askers.invokeAll(parties.stream().map(question).toList(), timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } finally {
+            askers.shutdownNow();
+        }
+    }
+}

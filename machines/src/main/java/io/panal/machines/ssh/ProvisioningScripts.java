@@ -1,0 +1,115 @@
+package io.panal.machines.ssh;
+
+import static io.panal.machines.host.HostCommand.word;
+
+import io.panal.machines.model.Machine;
+import io.panal.machines.store.MachineFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The scripts that prepare a server as a machine. They run as root and can be repeated.
+///
+/// As with docker-machine, the server's host name becomes the machine's name, and its daemon also listens with TLS.
+record ProvisioningScripts(Machine machine, MachineFolder folder) {
+    private static final String DIRECTORY = "/etc/panal/machine";
+    private static final String UNIT = "/etc/systemd/system/panal.service.d/10-machine.conf";
+
+    /// Prepares the server.
+    ///
+    /// @param file the package's path on the server; empty if Panal is already installed
+    String script(String file) throws IOException {
+        return """
+                set -eu
+                invocation() { systemctl show --property InvocationID panal.service 2>/dev/null || :; }
+                before=$(invocation)
+                """ + name() + certificates() + unit() + install(file) + """
+                systemctl daemon-reload
+                systemctl enable --quiet panal.service
+                # Installing it has started it, unless it was there in this version already.
+                [ "$(invocation)" != "$before" ] || systemctl restart panal.service
+                """;
+    }
+
+    /// Gives a running daemon the certificates from the machine's folder.
+    String renewal() throws IOException {
+        return "set -eu\n" + certificates() + "systemctl restart panal.service\n";
+    }
+
+    private String name() {
+        return """
+                if [ "$(uname -n)" != {NAME} ]; then
+                    hostname {NAME}
+                    echo {NAME} >/etc/hostname
+                    if grep -q '^127\\.0\\.1\\.1' /etc/hosts; then sed -i 's/^127\\.0\\.1\\.1.*/127.0.1.1 {NAME}/' /etc/hosts
+                    else echo 127.0.1.1 {NAME} >>/etc/hosts; fi
+                fi
+                """.replace("{NAME}", machine.name().text());
+    }
+
+    private String certificates() throws IOException {
+        var script = new StringBuilder("(\numask 077\nmkdir -p %s\n".formatted(DIRECTORY));
+        for (var file : List.of("ca.pem", "server.pem", "server-key.pem")) {
+            script.append("cat >%s/%s <<'PEM'\n".formatted(DIRECTORY, file))
+                    .append(Files.readString(folder.path().resolve(file)))
+                    .append("PEM\n");
+        }
+        return script.append(")\n").toString();
+    }
+
+    private String unit() {
+        var engine = machine.plan().engine();
+        var arguments = Stream.concat(
+                        Stream.of(
+                                "--host",
+                                "fd://",
+                                "--host",
+                                "tcp://0.0.0.0:" + Machine.ENGINE_PORT,
+                                "--tlsverify",
+                                "--tlscacert",
+                                DIRECTORY + "/ca.pem",
+                                "--tlscert",
+                                DIRECTORY + "/server.pem",
+                                "--tlskey",
+                                DIRECTORY + "/server-key.pem"),
+                        engine.arguments().stream())
+                .map(argument -> quoted(argument).replace("$", "$$"))
+                .collect(Collectors.joining(" "));
+        var environment = engine.environment().stream()
+                .map(variable -> "Environment=" + quoted(variable) + "\n")
+                .collect(Collectors.joining());
+        return """
+                mkdir -p {DIRECTORY}
+                cat >{UNIT} <<'UNIT'
+                # Written by "panal machine", which speaks to this daemon by TLS.
+                [Service]
+                {ENVIRONMENT}ExecStart=
+                ExecStart=/usr/lib/panal/panal daemon {ARGUMENTS} $PANAL_OPTIONS
+                UNIT
+                """.replace("{DIRECTORY}", UNIT.substring(0, UNIT.lastIndexOf('/')))
+                .replace("{UNIT}", UNIT)
+                .replace("{ENVIRONMENT}", environment)
+                .replace("{ARGUMENTS}", arguments);
+    }
+
+    /// Quotes a word according to systemd.syntax(7) and systemd.unit(5).
+    private static String quoted(String text) {
+        var escaped = text.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%");
+        return escaped.matches("[A-Za-z0-9_./:=@,+-]+") ? escaped : "\"" + escaped + "\"";
+    }
+
+    private static String install(String file) {
+        if (file.isEmpty()) {
+            return "";
+        }
+        return """
+                export DEBIAN_FRONTEND=noninteractive
+                trap 'rm -rf "$(dirname {FILE})"' EXIT
+                # Where nothing was installed for long, apt does not know what there is.
+                apt-get -qq --simulate install {FILE} >/dev/null 2>&1 || apt-get -qq update
+                apt-get -qq -y -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold install {FILE} </dev/null
+                """.replace("{FILE}", word(file));
+    }
+}

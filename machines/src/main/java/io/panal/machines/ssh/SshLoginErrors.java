@@ -1,0 +1,63 @@
+package io.panal.machines.ssh;
+
+import io.panal.machines.model.SshLogin;
+import java.util.regex.Pattern;
+
+/// Explains why ssh cannot log in to a host, and what to do.
+///
+/// Recognises OpenSSH's messages (ssh.c, sshconnect.c), which have not changed since version 5.
+record SshLoginErrors(Ssh ssh) {
+    private static final Pattern OFFENDING = Pattern.compile("(?m)^Offending .*key in (.+):\\d+\\s*$");
+
+    String explain(String said) {
+        if (said.contains("HOST IDENTIFICATION HAS CHANGED") || said.contains("Host key verification failed")) {
+            return changedKey(said);
+        }
+        if (said.contains("Permission denied") || said.contains("Too many authentication failures")) {
+            return noKey(said);
+        }
+        if (said.contains("Connection refused")
+                || said.contains("timed out")
+                || said.contains("No route to host")
+                || said.contains("unreachable")) {
+            return "no SSH server responds at %s, port %d: %s. Is the host on, is sshd running, is the port open?"
+                    .formatted(ssh.address(), port(), last(said));
+        }
+        return "ssh cannot log in to %s: %s"
+                .formatted(ssh.address(), said.isEmpty() ? "it closed the connection without a message" : said);
+    }
+
+    private String changedKey(String said) {
+        var offending = OFFENDING.matcher(said);
+        var file = offending.find() ? offending.group(1) : ssh.knownHosts().toString();
+        var host =
+                port() == SshLogin.USUAL_PORT ? ssh.address().toString() : "[%s]:%d".formatted(ssh.address(), port());
+        return ("the SSH key of the host at %s has changed: another host may have taken its place."
+                        + " If you have reinstalled it, remove its old key and try again:\n  ssh-keygen -f %s -R '%s'")
+                .formatted(ssh.address(), file, host);
+    }
+
+    private String noKey(String said) {
+        var key = ssh.login().key();
+        return """
+                %s does not accept "%s" with any of %s (%s). Add a key there, with the user's password:
+                  ssh-copy-id %s-p %d %s@%s
+                or choose another key or user with --generic-ssh-key and --generic-ssh-user""".formatted(
+                        ssh.address(),
+                        ssh.login().user(),
+                        key.isEmpty() ? "your keys" : "the keys in " + key,
+                        last(said),
+                        key.isEmpty() ? "" : "-i %s ".formatted(key),
+                        port(),
+                        ssh.login().user(),
+                        ssh.address());
+    }
+
+    private int port() {
+        return ssh.login().port();
+    }
+
+    private static String last(String said) {
+        return said.substring(said.lastIndexOf('\n') + 1).strip();
+    }
+}

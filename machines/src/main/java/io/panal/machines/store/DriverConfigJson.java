@@ -1,0 +1,89 @@
+package io.panal.machines.store;
+
+import static io.panal.machines.store.MachineConfigJson.number;
+import static io.panal.machines.store.MachineConfigJson.text;
+import static io.panal.machines.store.StoreJson.object;
+
+import io.panal.machines.model.Address;
+import io.panal.machines.model.Driver;
+import io.panal.machines.model.Hypervisor;
+import io.panal.machines.model.Machine;
+import io.panal.machines.model.MachineFailure;
+import io.panal.machines.model.MachineLimits;
+import io.panal.machines.model.MachineSubnet;
+import io.panal.machines.model.SshLogin;
+import java.util.Map;
+
+/// The part `Driver` of a record. As in docker-machine, each driver has its own fields.
+final class DriverConfigJson {
+    private DriverConfigJson() {}
+
+    static Map<String, Object> write(Machine machine, MachineStorage storage) {
+        var record = object(
+                "IPAddress", machine.address().toString(),
+                "MachineName", machine.name().text(),
+                "StorePath", storage.path().toString(),
+                "Created", machine.createdAt().toString(),
+                "Complete", machine.complete());
+        switch (machine.plan().driver()) {
+            case Driver.Local local -> {
+                record.put("SSHUser", SshLogin.ROOT);
+                record.put("HostOnlyCIDR", local.subnet().toString());
+                record.putAll(limits(local.limits()));
+            }
+            case Driver.Virtual virtual -> {
+                record.put("SSHUser", SshLogin.ROOT);
+                record.put("SSHPort", SshLogin.USUAL_PORT);
+                record.put(
+                        "SSHKeyPath",
+                        storage.folder(machine.name()).path().resolve("id").toString());
+                record.put("HostOnlyCIDR", virtual.subnet().toString());
+                record.putAll(limits(virtual.limits()));
+                record.put("Image", virtual.image());
+                record.put("Package", virtual.software());
+            }
+            case Driver.Generic generic -> {
+                record.put("SSHUser", generic.login().user());
+                record.put("SSHPort", generic.login().port());
+                record.put("SSHKeyPath", generic.login().key());
+                record.put("Package", generic.software());
+            }
+        }
+        return record;
+    }
+
+    private static Map<String, Object> limits(MachineLimits limits) {
+        return object(
+                "NanoCPUs", limits.nanoCpus(),
+                "CPU", Math.ceilDiv(limits.nanoCpus(), 1_000_000_000L),
+                "Memory", limits.memoryMegabytes(),
+                "MemoryBytes", limits.memoryBytes(),
+                "DiskSize", limits.diskMegabytes(),
+                "DiskBytes", limits.diskBytes());
+    }
+
+    static Driver read(String name, Map<String, Object> record) throws JsonUnreadable, MachineFailure {
+        return switch (name) {
+            case Driver.Local.NAME ->
+                new Driver.Local(MachineSubnet.parse(text(record, "HostOnlyCIDR")), limits(record));
+            case Driver.Generic.NAME ->
+                new Driver.Generic(
+                        Address.parse(text(record, "IPAddress")),
+                        new SshLogin(
+                                text(record, "SSHUser"), (int) number(record, "SSHPort"), text(record, "SSHKeyPath")),
+                        text(record, "Package"));
+            default ->
+                new Driver.Virtual(
+                        Hypervisor.of(name).orElseThrow(() -> new JsonUnreadable("no driver " + name, null)),
+                        MachineSubnet.parse(text(record, "HostOnlyCIDR")),
+                        limits(record),
+                        text(record, "Image"),
+                        text(record, "Package"));
+        };
+    }
+
+    private static MachineLimits limits(Map<String, Object> record) throws JsonUnreadable {
+        return new MachineLimits(
+                number(record, "NanoCPUs"), number(record, "MemoryBytes"), number(record, "DiskBytes"));
+    }
+}

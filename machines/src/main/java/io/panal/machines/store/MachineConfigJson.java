@@ -1,0 +1,131 @@
+package io.panal.machines.store;
+
+import static io.panal.machines.store.StoreJson.object;
+
+import io.panal.machines.model.Address;
+import io.panal.machines.model.EngineOptions;
+import io.panal.machines.model.Machine;
+import io.panal.machines.model.MachineFailure;
+import io.panal.machines.model.MachineName;
+import io.panal.machines.model.MachinePlan;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// Machine records in docker-machine's format (ConfigVersion 3), so that existing scripts can read them.
+public final class MachineConfigJson {
+    private static final long VERSION = 3;
+
+    private MachineConfigJson() {}
+
+    /// The record as a tree, which `inspect` also prints.
+    public static Map<String, Object> write(Machine machine, MachineStorage storage) {
+        return object(
+                "ConfigVersion",
+                VERSION,
+                "Driver",
+                DriverConfigJson.write(machine, storage),
+                "DriverName",
+                machine.plan().driver().name(),
+                "HostOptions",
+                object(
+                        "Driver",
+                        "",
+                        "Memory",
+                        0,
+                        "Disk",
+                        0,
+                        "EngineOptions",
+                        engine(machine.plan().engine()),
+                        "SwarmOptions",
+                        object("IsSwarm", false, "Address", "", "Discovery", "", "Master", false),
+                        "AuthOptions",
+                        authentication(machine, storage)),
+                "Name",
+                machine.name().text());
+    }
+
+    /// The options under docker-machine's names.
+    public static Map<String, Object> engine(EngineOptions engine) {
+        return object(
+                "ArbitraryFlags", engine.flags(),
+                "Env", engine.environment(),
+                "InsecureRegistry", engine.insecureRegistries(),
+                "Labels", engine.labels(),
+                "RegistryMirror", engine.registryMirrors(),
+                "StorageDriver", engine.storageDriver(),
+                "TlsVerify", true);
+    }
+
+    private static Map<String, Object> authentication(Machine machine, MachineStorage storage) {
+        var shared = storage.certificates();
+        var folder = storage.folder(machine.name()).path();
+        return object(
+                "CertDir", shared.toString(),
+                "CaCertPath", shared.resolve("ca.pem").toString(),
+                "CaPrivateKeyPath", shared.resolve("ca-key.pem").toString(),
+                "ServerCertPath", folder.resolve("server.pem").toString(),
+                "ServerKeyPath", folder.resolve("server-key.pem").toString(),
+                "ClientKeyPath", shared.resolve("key.pem").toString(),
+                "ServerCertSANs", machine.plan().alternativeNames(),
+                "StorePath", folder.toString(),
+                "ClientCertPath", shared.resolve("cert.pem").toString());
+    }
+
+    static Machine read(String text) throws JsonUnreadable {
+        try {
+            var root = StoreJson.read(text);
+            var driver = child(root, "Driver");
+            var options = child(root, "HostOptions");
+            var engine = child(options, "EngineOptions");
+            var plan = new MachinePlan(
+                    MachineName.of(text(root, "Name")),
+                    DriverConfigJson.read(text(root, "DriverName"), driver),
+                    new EngineOptions(
+                            texts(engine, "ArbitraryFlags"),
+                            texts(engine, "Env"),
+                            texts(engine, "InsecureRegistry"),
+                            texts(engine, "Labels"),
+                            texts(engine, "RegistryMirror"),
+                            text(engine, "StorageDriver")),
+                    texts(child(options, "AuthOptions"), "ServerCertSANs"));
+            return new Machine(
+                    plan,
+                    Address.parse(text(driver, "IPAddress")),
+                    Instant.parse(text(driver, "Created")),
+                    Boolean.TRUE.equals(driver.get("Complete")));
+        } catch (DateTimeException | MachineFailure wrong) {
+            throw new JsonUnreadable(String.valueOf(wrong.getMessage()), wrong);
+        }
+    }
+
+    private static Map<String, Object> child(Map<String, Object> parent, String name) throws JsonUnreadable {
+        if (parent.get(name) instanceof Map<?, ?> map) {
+            return StoreJson.fields(map);
+        }
+        throw new JsonUnreadable("no object " + name, null);
+    }
+
+    static String text(Map<String, Object> parent, String name) throws JsonUnreadable {
+        if (parent.get(name) instanceof String text) {
+            return text;
+        }
+        throw new JsonUnreadable("no text " + name, null);
+    }
+
+    static long number(Map<String, Object> parent, String name) throws JsonUnreadable {
+        if (parent.get(name) instanceof Number number) {
+            return number.longValue();
+        }
+        throw new JsonUnreadable("no number " + name, null);
+    }
+
+    private static List<String> texts(Map<String, Object> parent, String name) throws JsonUnreadable {
+        if (parent.get(name) instanceof List<?> list) {
+            return list.stream().filter(Objects::nonNull).map(Object::toString).toList();
+        }
+        throw new JsonUnreadable("no list " + name, null);
+    }
+}

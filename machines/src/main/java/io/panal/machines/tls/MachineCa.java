@@ -1,0 +1,167 @@
+package io.panal.machines.tls;
+
+import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.crypto.TlsContexts;
+import io.panal.machines.store.MachineStorage;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+
+/// A storage's certificate authority (EC P-256) and its certificates, with docker-machine's file names.
+public final class MachineCa {
+    private static final Duration VALIDITY = Duration.ofDays(3650);
+    private static final Duration CLOCK_SKEW = Duration.ofHours(1);
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final Path directory;
+    private final X509Certificate certificate;
+    private final PrivateKey key;
+
+    private MachineCa(Path directory, X509Certificate certificate, PrivateKey key) {
+        this.directory = directory;
+        this.certificate = certificate;
+        this.key = key;
+    }
+
+    /// Opens the authority in a directory. The first caller creates it and the client's certificate.
+    ///
+    /// The caller holds the storage's lock.
+    public static MachineCa in(Path directory) throws IOException {
+        try {
+            if (!Files.exists(directory.resolve("ca.pem"))) {
+                found(directory);
+            }
+            var authority = new MachineCa(
+                    directory,
+                    Pem.certificates(directory.resolve("ca.pem")).getFirst(),
+                    Pem.key(Files.readString(directory.resolve("ca-key.pem"))));
+            if (!Files.exists(directory.resolve("cert.pem"))) {
+                authority.give(
+                        new CertificateRequest("client", KeyPurposeId.id_kp_clientAuth, Optional.empty()),
+                        directory.resolve("cert.pem"),
+                        directory.resolve("key.pem"));
+            }
+            return authority;
+        } catch (GeneralSecurityException | OperatorCreationException broken) {
+            throw new IOException(
+                    "the certificates in %s cannot be used: %s".formatted(directory, broken.getMessage()), broken);
+        }
+    }
+
+    /// Creates a machine's server certificate, and copies the docker client's files beside it.
+    ///
+    /// @param names host names and IPv4 addresses of the machine
+    public void certify(Path machine, String commonName, List<String> names) throws IOException {
+        var alternatives = new GeneralNames(names.stream()
+                .map(name ->
+                        new GeneralName(name.matches("[0-9.]+") ? GeneralName.iPAddress : GeneralName.dNSName, name))
+                .toArray(GeneralName[]::new));
+        try {
+            give(
+                    new CertificateRequest(commonName, KeyPurposeId.id_kp_serverAuth, Optional.of(alternatives)),
+                    machine.resolve("server.pem"),
+                    machine.resolve("server-key.pem"));
+        } catch (GeneralSecurityException | OperatorCreationException broken) {
+            throw new IOException("no certificate for %s: %s".formatted(commonName, broken.getMessage()), broken);
+        }
+        for (var file : List.of("ca.pem", "cert.pem", "key.pem")) {
+            Files.copy(
+                    directory.resolve(file),
+                    machine.resolve(file),
+                    StandardCopyOption.REPLACE_EXISTING,
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        }
+    }
+
+    private record CertificateRequest(String commonName, KeyPurposeId purpose, Optional<GeneralNames> alternatives) {}
+
+    private void give(CertificateRequest request, Path certificateFile, Path keyFile)
+            throws IOException, GeneralSecurityException, OperatorCreationException {
+        var pair = newKeys();
+        var builder = builder(
+                X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()), request.commonName(), pair);
+        builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+        builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(request.purpose()));
+        if (request.alternatives().isPresent()) {
+            builder.addExtension(
+                    Extension.subjectAlternativeName,
+                    false,
+                    request.alternatives().orElseThrow());
+        }
+        write(keyFile, "PRIVATE KEY", pair.getPrivate().getEncoded());
+        write(certificateFile, "CERTIFICATE", signed(builder, key));
+    }
+
+    private static void found(Path directory) throws IOException, GeneralSecurityException, OperatorCreationException {
+        var pair = newKeys();
+        var name = "Panal machines " + "%08x".formatted(RANDOM.nextInt());
+        var builder = builder(new X500Name("CN=" + name), name, pair);
+        builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
+        builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+        write(directory.resolve("ca-key.pem"), "PRIVATE KEY", pair.getPrivate().getEncoded());
+        write(directory.resolve("ca.pem"), "CERTIFICATE", signed(builder, pair.getPrivate()));
+    }
+
+    private static X509v3CertificateBuilder builder(X500Name issuer, String commonName, KeyPair pair) {
+        var now = Instant.now();
+        return new X509v3CertificateBuilder(
+                issuer,
+                new BigInteger(127, RANDOM).setBit(126),
+                Date.from(now.minus(CLOCK_SKEW)),
+                Date.from(now.plus(VALIDITY)),
+                new X500Name("CN=" + commonName),
+                SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded()));
+    }
+
+    private static byte[] signed(X509v3CertificateBuilder builder, PrivateKey key)
+            throws IOException, OperatorCreationException {
+        return builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key))
+                .getEncoded();
+    }
+
+    private static KeyPair newKeys() throws GeneralSecurityException {
+        var generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
+        return generator.generateKeyPair();
+    }
+
+    private static void write(Path file, String label, byte[] content) throws IOException {
+        MachineStorage.writeWhole(file, Pem.text(label, content));
+    }
+
+    /// TLS that trusts one authority and presents one certificate.
+    ///
+    /// @param directory contains `ca.pem` and the two files
+    static SSLContext context(Path directory, String certificate, String key) throws IOException {
+        return TlsContexts.of(
+                Optional.of(TlsContexts.keys(directory.resolve(certificate), directory.resolve(key))),
+                TlsContexts.trusting(Pem.certificates(directory.resolve("ca.pem"))));
+    }
+}

@@ -1,0 +1,108 @@
+package io.panal.manager.runtime;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.consensus.identity.CertificateFiles;
+import io.panal.consensus.identity.EncryptionKey;
+import io.panal.consensus.identity.Identity;
+import io.panal.core.Hashes;
+import io.panal.core.model.Cluster;
+import io.panal.core.store.View;
+import io.panal.kernel.system.LastingThreads;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+
+/// Encrypts a manager's keys on disk with the swarm's present unlock key, or stores them in plain text if autolock is
+/// off.
+public final class Autolock implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Autolock.class.getName());
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final ManagerRole manager;
+    private final CertificateFiles files;
+    private final Identity identity;
+    private final Runnable renew;
+    private final Semaphore changes = new Semaphore(1);
+    private final Runnable unwatch;
+    private final Thread thread = LastingThreads.virtual("key-lock").unstarted(this::run);
+
+    /// @param renew requests a new certificate with a new key; must not block
+    public Autolock(ManagerRole manager, CertificateFiles files, Identity identity, Runnable renew) {
+        this.manager = manager;
+        this.files = files;
+        this.identity = identity;
+        this.renew = renew;
+        unwatch = manager.state().watch((before, _, after) -> {
+            if (!key(before).equals(key(after))) {
+                changes.release();
+            }
+        });
+        thread.start();
+    }
+
+    private static Optional<String> key(View view) {
+        return view.cluster().flatMap(Cluster::unlockKey);
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                changes.acquire();
+                int _ = changes.drainPermits();
+                // A restarted manager replays its log from the beginning and would see former unlock keys.
+                while (!manager.catchUp(TIMEOUT)) {
+                    Thread.sleep(PAUSE);
+                }
+                if (!lock()) {
+                    Thread.sleep(PAUSE);
+                    changes.release();
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// @return false if it must be tried again
+    private synchronized boolean lock() {
+        if (Thread.currentThread().isInterrupted() || manager.view().cluster().isEmpty()) {
+            return true;
+        }
+        try {
+            Optional<EncryptionKey> key = key(manager.view()).flatMap(EncryptionKey::ofUnlockKey);
+            if (!files.isLockedWith(key)) {
+                boolean isFirst = files.isLockedWith(Optional.empty());
+                EncryptionKey next = EncryptionKey.fresh();
+                manager.consensus().moveTo(next, () -> files.lockWith(key, next, identity.credentials()));
+                LOG.log(INFO, () -> "keys on disk " + (key.isPresent() ? "locked" : "open"));
+                if (isFirst) {
+                    // The certificate's key was on disk in plain text too.
+                    renew.run();
+                }
+            }
+            manager.consensus().sealFor(key.map(Autolock::purpose).orElse(0L));
+            return true;
+        } catch (IOException failed) {
+            LOG.log(WARNING, "could not encrypt the keys on disk with the new unlock key; trying again", failed);
+            return false;
+        }
+    }
+
+    /// Distinguishes unlock keys without revealing them.
+    private static long purpose(EncryptionKey key) {
+        byte[] digest = Hashes.sha256().digest(key.encoded());
+        return ByteBuffer.wrap(digest).getLong();
+    }
+
+    /// Waits for a change of the files that is under way; none follows.
+    @Override
+    public synchronized void close() {
+        unwatch.run();
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,64 @@
+package io.panal.manager.runtime;
+
+import io.panal.consensus.identity.CertificateAuthority;
+import io.panal.consensus.identity.Credentials;
+import io.panal.consensus.identity.EncryptionKey;
+import io.panal.consensus.identity.UserRootCas;
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.TlsInfos;
+import io.panal.core.api.ApiRefusal;
+import io.panal.core.api.ExternalCas;
+import io.panal.core.api.InitSettings;
+import io.panal.core.api.SigningCa;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Meta;
+import io.panal.http.HttpRefusal;
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+
+/// A new swarm with its keys, and the credentials of its first manager.
+public record NewSwarm(Cluster cluster, Credentials credentials) {
+    /// @param fresh the swarm's authority, unless the request gives one or names an external one
+    public static NewSwarm of(InitSettings settings, Cluster.Addressing addressing, NodeName first, CertificateAuthority fresh)
+            throws IOException {
+        Cluster.ClusterSpec asked = settings.appliedTo(Cluster.ClusterSpec.DEFAULT);
+        try {
+            SigningCa given = settings.signingCa();
+            Optional<X509Certificate> external =
+                    ExternalCas.firstRoot(asked, given).map(UserRootCas::certificate);
+            CertificateAuthority authority =
+                    UserRootCas.authority(given.certificate(), given.key()).orElse(fresh);
+            X509Certificate root = external.orElse(authority.certificate());
+            String text = Pem.text(List.of(root));
+            var cluster = new Cluster(
+                    new Id<>(first.clusterId()),
+                    Meta.UNSTAMPED,
+                    asked.signedBy(asked.caConfig().externalCas().stream()
+                            .map(each -> each.signingFor(text))
+                            .toList()),
+                    new Cluster.RootCa(
+                            text,
+                            external.isPresent() ? "" : authority.keyText(),
+                            SwarmKeys.tokens(root),
+                            TlsInfos.of(root),
+                            Optional.empty(),
+                            external.isPresent() ? SwarmKeys.generationKey() : ""),
+                    addressing,
+                    asked.encryptionConfig().autoLockManagers()
+                            ? Optional.of(EncryptionKey.fresh().unlockKey())
+                            : Optional.empty());
+            return new NewSwarm(cluster, SwarmKeys.managerCredentials(cluster, first.nodeId(), Optional.empty()));
+        } catch (ApiRefusal refusal) {
+            throw new HttpRefusal(refusal.status(), refusal.message());
+        } catch (IOException failed) {
+            throw new HttpRefusal(
+                    400,
+                    failed.getMessage()
+                            + ". The first manager has no certificate yet: if the CA demands one, create the swarm without --external-ca, then run docker swarm ca --rotate --ca-cert FILE --external-ca ...");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.panal.network.dataplane;
+
+import io.panal.kernel.netlink.Links;
+import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.netlink.Routes;
+import io.panal.network.plan.BridgeNetwork;
+import io.panal.network.plan.Cidr;
+import io.panal.network.plan.NetworkState;
+import io.panal.network.plan.OverlayNetwork;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Finds addresses and routes of other programs that overlap Panal's subnets, so that packets go to a wrong
+/// interface.
+final class SubnetConflicts {
+    private SubnetConflicts() {}
+
+    /// An address or route of an interface that does not belong to Panal.
+    ///
+    /// @param kind `address` or `route`, as in the commands of `ip`
+    private record ForeignPrefix(String kind, Cidr network, String device) {
+        /// Whether packets for a subnet go there: the longest prefix wins, and a local address always does.
+        boolean takesFrom(Cidr subnet) {
+            return subnet.contains(network.address())
+                    && (kind.equals("address") || network.prefix() >= subnet.prefix());
+        }
+
+        String sentence(String ours, Cidr subnet) {
+            return ("the %s %s of %s on this node takes packets away from %s, the network of %s: if it is not needed, run"
+                            + " `ip %s delete %s dev %s`, else give one of the two networks another subnet")
+                    .formatted(kind, network, device, subnet.network(), ours, kind, network, device);
+        }
+    }
+
+    /// The IPv4 subnets in which this host has an interface of Panal, by interface.
+    static Map<String, Cidr> ours(Optional<NetworkState> state, Optional<Cidr> gateway, List<BridgeNetwork> bridges) {
+        Map<String, Cidr> subnets = new TreeMap<>();
+        gateway.ifPresent(address -> subnets.put(HostTable.GATEWAY, address));
+        state.flatMap(NetworkState::ingress)
+                .flatMap(OverlayNetwork::hostAddress)
+                .ifPresent(cidr -> subnets.put(HostTable.INGRESS, Cidr.of(cidr)));
+        for (BridgeNetwork bridge : bridges) {
+            bridge.gateways().stream()
+                    .filter(address -> !address.isIpv6())
+                    .forEach(address -> subnets.put(bridge.device(), address));
+        }
+        return subnets;
+    }
+
+    /// A sentence for each conflict, which says what to do.
+    ///
+    /// @param ours subnets by the interface that leads to them
+    static List<String> problems(Netlink route, Map<String, Cidr> ours) throws IOException {
+        List<ForeignPrefix> takers = takers(route, ours.keySet());
+        return ours.entrySet().stream()
+                .flatMap(subnet -> takers.stream()
+                        .filter(taker -> taker.takesFrom(subnet.getValue()))
+                        .map(taker -> taker.sentence(subnet.getKey(), subnet.getValue())))
+                .toList();
+    }
+
+    private static List<ForeignPrefix> takers(Netlink route, Set<String> ours) throws IOException {
+        List<Routes.LinkAddress> addresses = Routes.addresses(route);
+        List<Routes.Destination> routes = Routes.destinations(route);
+        List<ForeignPrefix> takers = new ArrayList<>();
+        Set<Integer> indexes = new TreeSet<>();
+        addresses.forEach(held -> indexes.add(held.link()));
+        routes.forEach(destination -> indexes.add(destination.link()));
+        for (int index : indexes) {
+            // Most of the possibly hundreds of interfaces have no address, and are
+            // never read.
+            Optional<Links.Link> found = Links.find(route, index);
+            if (found.isEmpty() || ours.contains(found.get().name())) {
+                continue;
+            }
+            Links.Link link = found.get();
+            List<Cidr> ofLink = addresses.stream()
+                    .filter(held -> held.link() == link.index())
+                    .map(held -> new Cidr(held.address(), held.prefix()))
+                    .toList();
+            ofLink.forEach(address -> takers.add(new ForeignPrefix("address", address, link.name())));
+            routes.stream()
+                    .filter(destination -> destination.link() == link.index())
+                    .flatMap(destination ->
+                            destination.network().stream().map(network -> new Cidr(network, destination.prefix())))
+                    // The kernel adds a route together with
+                    // each address.
+                    .filter(network -> ofLink.stream()
+                            .noneMatch(address -> address.network().equals(network)))
+                    .forEach(network -> takers.add(new ForeignPrefix("route", network, link.name())));
+        }
+        return takers;
+    }
+}

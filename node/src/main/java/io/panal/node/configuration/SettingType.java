@@ -1,0 +1,158 @@
+package io.panal.node.configuration;
+
+import io.panal.core.text.Booleans;
+import java.util.List;
+import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The form of a key's value, in the file and as a flag.
+public enum SettingType {
+    /// true or false
+    SWITCH("", "true or false"),
+    /// 3
+    NUMBER("int", "a number"),
+    /// "64M", or a number of bytes
+    SIZE("bytes", "a size, as \"64M\""),
+    /// "text"
+    TEXT("string", "a text in quotes"),
+    /// ["one", "two"]
+    LIST("list", "a list of texts, such as [\"one\", \"two\"]"),
+    /// {"name": "text"}; the flag is `name=text`
+    MAP("map", "names with texts, such as {\"name\": \"text\"}"),
+    /// {"name": true}; the flag is `name=true`, or `name`
+    SWITCHES("map", "names with true or false, such as {\"name\": true}"),
+    /// [{"base": "10.10.0.0/16", "size": 24}]; the flag is `base=10.10.0.0/16,size=24`
+    POOLS("pool-options", "a list of pools, such as [{\"base\": \"10.10.0.0/16\", \"size\": 24}]"),
+    /// {"nofile": {"Name": "nofile", "Soft": 1024, "Hard": 2048}}; the flag is `nofile=1024:2048`
+    ULIMITS("ulimit", "limits by name, such as {\"nofile\": {\"Name\": \"nofile\", \"Soft\": 1024, \"Hard\": 2048}}"),
+    /// {"bridge": {"option": "text"}}; the flag is `bridge=option=text`
+    DRIVER_OPTIONS("mapmap", "options by driver, such as {\"bridge\": {\"option\": \"text\"}}"),
+    /// {"name": {...}}; the flag is `name=path`
+    OBJECT("map", "an object, as {\"name\": ...}");
+
+    private final String flagType;
+    private final String told;
+
+    SettingType(String flagType, String told) {
+        this.flagType = flagType;
+        this.told = told;
+    }
+
+    /// Name of the type on the command line, such as `int` or `list`; empty for a switch.
+    public String flagType() {
+        return flagType;
+    }
+
+    /// Description for an error message.
+    String told() {
+        return told;
+    }
+
+    boolean fits(JsonNode value) {
+        return switch (this) {
+            case SWITCH -> value.isBoolean();
+            case NUMBER -> value.isIntegralNumber();
+            case SIZE -> value.isString() || value.isIntegralNumber();
+            case TEXT -> value.isString();
+            case LIST -> value.isArray() && all(value, JsonNode::isString);
+            case MAP -> value.isObject() && all(value, JsonNode::isString);
+            case SWITCHES -> value.isObject() && all(value, JsonNode::isBoolean);
+            case POOLS -> value.isArray() && all(value, SettingType::isPool);
+            case ULIMITS -> value.isObject() && all(value, SettingType::isLimit);
+            case DRIVER_OPTIONS -> value.isObject() && all(value, MAP::fits);
+            case OBJECT -> value.isObject();
+        };
+    }
+
+    private static boolean all(JsonNode values, Predicate<JsonNode> check) {
+        return values.valueStream().allMatch(check);
+    }
+
+    private static boolean isPool(JsonNode value) {
+        return value.size() == 2
+                && value.path("base").isString()
+                && value.path("size").isIntegralNumber();
+    }
+
+    private static boolean isLimit(JsonNode value) {
+        return value.path("Soft").isIntegralNumber() && value.path("Hard").isIntegralNumber();
+    }
+
+    /// Converts flags to the form in the file.
+    ///
+    /// @param words values in their order on the command line; at least one
+    /// @throws IllegalArgumentException if a value does not have this form
+    JsonNode ofFlags(List<String> words) {
+        JsonNodeFactory nodes = JsonNodeFactory.instance;
+        return switch (this) {
+            case SWITCH -> nodes.booleanNode(Booleans.isTrue(words.getLast()));
+            case NUMBER -> nodes.numberNode(Long.parseLong(words.getLast()));
+            case SIZE, TEXT -> nodes.stringNode(words.getLast());
+            case LIST -> {
+                ArrayNode list = nodes.arrayNode();
+                words.forEach(list::add);
+                yield list;
+            }
+            case POOLS -> {
+                ArrayNode list = nodes.arrayNode();
+                words.forEach(word -> list.add(pool(word)));
+                yield list;
+            }
+            case MAP, SWITCHES, ULIMITS, DRIVER_OPTIONS, OBJECT -> {
+                ObjectNode named = nodes.objectNode();
+                words.forEach(word -> put(named, word));
+                yield named;
+            }
+        };
+    }
+
+    private static ObjectNode pool(String text) {
+        ObjectNode pool = JsonMapper.shared().createObjectNode();
+        for (String part : text.split(",", -1)) {
+            String[] pair = part.split("=", 2);
+            if (pair.length == 2 && pair[0].equals("size") && pair[1].matches("[0-9]{1,3}")) {
+                pool.put("size", Integer.parseInt(pair[1]));
+            } else if (pair.length == 2 && pair[0].equals("base")) {
+                pool.put("base", pair[1]);
+            } else {
+                throw new IllegalArgumentException("it is written base=10.10.0.0/16,size=24");
+            }
+        }
+        return pool;
+    }
+
+    private void put(ObjectNode named, String word) {
+        int equals = word.indexOf('=');
+        String name = equals < 0 ? word : word.substring(0, equals);
+        String value = equals < 0 ? "" : word.substring(equals + 1);
+        switch (this) {
+            case SWITCHES -> named.put(name, value.isEmpty() || Booleans.isTrue(value));
+            case ULIMITS -> named.set(name, limit(name, value));
+            case DRIVER_OPTIONS -> {
+                String[] option = value.split("=", 2);
+                if (option.length < 2) {
+                    throw new IllegalArgumentException("it is written DRIVER=OPTION=VALUE");
+                }
+                named.withObjectProperty(name).put(option[0], option[1]);
+            }
+            case OBJECT -> named.putObject(name).put("path", value);
+            case SWITCH, NUMBER, SIZE, TEXT, LIST, MAP, POOLS -> named.put(name, value);
+        }
+    }
+
+    private static ObjectNode limit(String name, String value) {
+        if (!value.matches("-?[0-9]{1,18}(:-?[0-9]{1,18})?")) {
+            throw new IllegalArgumentException("use NAME=SOFT:HARD, such as nofile=1024:2048");
+        }
+        String[] bounds = value.split(":", 2);
+        return JsonMapper.shared()
+                .createObjectNode()
+                .put("Name", name)
+                .put("Soft", Long.parseLong(bounds[0]))
+                .put("Hard", Long.parseLong(bounds[bounds.length - 1]));
+    }
+}

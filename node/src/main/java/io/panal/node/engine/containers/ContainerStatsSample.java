@@ -1,0 +1,117 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.lifecycle.Statistics;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import tools.jackson.databind.node.ObjectNode;
+
+/// One measurement of a running container, as `GET /containers/X/stats` shows it.
+///
+/// @param hostNanos  CPU time of the whole host, all cores together
+/// @param hostMemory memory of the daemon's host in bytes
+/// @param traffic    by interface
+record ContainerStatsSample(
+        Statistics container, long hostNanos, long hostMemory, SortedMap<String, InterfaceCounters> traffic) {
+    /// Fields that the API lists beside bytes and requests; present kernels count none of them.
+    private static final List<String> UNCOUNTED = List.of(
+            "io_queue_recursive",
+            "io_service_time_recursive",
+            "io_wait_time_recursive",
+            "io_merged_recursive",
+            "io_time_recursive",
+            "sectors_recursive");
+
+    /// A limit at least this large means "unlimited", in either of the kernel's formats.
+    private static final long UNLIMITED = 1L << 62;
+
+    /// Adds the present measurement; for a container that does not run, only the empty fields.
+    static void describe(ObjectNode node, Optional<ContainerStatsSample> before, Optional<ContainerStatsSample> now) {
+        ObjectNode pids = node.putObject("pids_stats");
+        now.ifPresent(measured -> measured.describePids(pids));
+        describeBlocks(node.putObject("blkio_stats"), now);
+        node.put("num_procs", 0);
+        node.putObject("storage_stats");
+        describeProcessor(node.putObject("cpu_stats"), now);
+        describeProcessor(node.putObject("precpu_stats"), before);
+        ObjectNode memory = node.putObject("memory_stats");
+        now.ifPresent(measured -> {
+            measured.describeMemory(memory);
+            ObjectNode networks = node.putObject("networks");
+            measured.traffic.forEach((device, traffic) -> traffic.writeTo(networks.putObject(device)));
+        });
+    }
+
+    private void describePids(ObjectNode node) {
+        node.put("current", container.pids());
+        if (container.pidsLimit() > 0 && container.pidsLimit() < UNLIMITED) {
+            node.put("limit", container.pidsLimit());
+        }
+    }
+
+    private static void describeBlocks(ObjectNode node, Optional<ContainerStatsSample> now) {
+        describeMoved(
+                node,
+                "io_service_bytes_recursive",
+                now.map(measured -> measured.container.blocks().bytes()));
+        describeMoved(
+                node,
+                "io_serviced_recursive",
+                now.map(measured -> measured.container.blocks().requests()));
+        UNCOUNTED.forEach(name -> describeMoved(node, name, now.map(_ -> List.of())));
+    }
+
+    private static void describeMoved(ObjectNode node, String name, Optional<List<Statistics.BlockIoCounter>> moved) {
+        if (moved.isEmpty()) {
+            node.putNull(name);
+            return;
+        }
+        var list = node.putArray(name);
+        for (Statistics.BlockIoCounter each : moved.get()) {
+            list.addObject()
+                    .put("major", each.major())
+                    .put("minor", each.minor())
+                    .put("op", each.operation())
+                    .put("value", each.amount());
+        }
+    }
+
+    private static void describeProcessor(ObjectNode node, Optional<ContainerStatsSample> measured) {
+        ObjectNode usage = node.putObject("cpu_usage");
+        Optional<Statistics.Cpu> processor = measured.map(one -> one.container.processor());
+        usage.put("total_usage", processor.map(Statistics.Cpu::nanos).orElse(0L));
+        List<Long> cores = processor.map(Statistics.Cpu::coreNanos).orElse(List.of());
+        if (!cores.isEmpty()) {
+            cores.forEach(usage.putArray("percpu_usage")::add);
+        }
+        usage.put(
+                "usage_in_kernelmode",
+                processor.map(Statistics.Cpu::kernelNanos).orElse(0L));
+        usage.put(
+                "usage_in_usermode",
+                processor.map(Statistics.Cpu::userNanos).orElse(0L));
+        measured.ifPresent(one -> {
+            node.put("system_cpu_usage", one.hostNanos);
+            node.put("online_cpus", Runtime.getRuntime().availableProcessors());
+        });
+        node.putObject("throttling_data")
+                .put("periods", processor.map(Statistics.Cpu::periods).orElse(0L))
+                .put(
+                        "throttled_periods",
+                        processor.map(Statistics.Cpu::throttled).orElse(0L))
+                .put(
+                        "throttled_time",
+                        processor.map(Statistics.Cpu::throttledNanos).orElse(0L));
+    }
+
+    private void describeMemory(ObjectNode node) {
+        node.put("usage", container.memory().bytes());
+        if (container.memory().mostBytes() > 0) {
+            node.put("max_usage", container.memory().mostBytes());
+        }
+        ObjectNode details = node.putObject("stats");
+        new TreeMap<>(container.memory().details()).forEach(details::put);
+        node.put("limit", Math.min(container.memory().limitBytes(), hostMemory));
+    }
+}

@@ -1,0 +1,87 @@
+package io.panal.node.engine.containers;
+
+import io.panal.http.ApiVersion;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Converts containers to the format of older API versions.
+///
+/// Observed with Docker 28.5, in all of its API versions.
+public final class LegacyContainerJson {
+    private static final int WITHOUT_ID_AMONG_ALIASES = 45;
+    private static final int WITH_ANNOTATIONS = 46;
+    private static final int WITH_MANIFEST = 48;
+    private static final int WITHOUT_DEFAULT_NETWORK = 52;
+    private static final int SHORT_ID = 12;
+    private static final List<String> BUILT_IN = List.of("bridge", "host", "none");
+    private static final List<String> TEXTS =
+            List.of("EndpointID", "Gateway", "GlobalIPv6Address", "IPAddress", "IPv6Gateway", "MacAddress");
+    private static final List<String> NUMBERS = List.of("GlobalIPv6PrefixLen", "IPPrefixLen");
+
+    private LegacyContainerJson() {}
+
+    /// Converts an entry of `GET /containers/json`.
+    public static void list(ObjectNode container, ApiVersion version) {
+        if (!version.isAtLeast(WITHOUT_DEFAULT_NETWORK)) {
+            container.remove("Health");
+        }
+        if (!version.isAtLeast(WITH_MANIFEST)) {
+            container.remove("ImageManifestDescriptor");
+        }
+        if (!version.isAtLeast(WITH_ANNOTATIONS)) {
+            container.withObjectProperty("HostConfig").remove("Annotations");
+        }
+    }
+
+    /// Converts `GET /containers/X/json`.
+    static void inspect(ObjectNode container, ApiVersion version) {
+        if (version.isAtLeast(WITHOUT_DEFAULT_NETWORK)) {
+            container.withObjectProperty("Config").remove("MacAddress");
+            return;
+        }
+        if (!version.isAtLeast(WITH_MANIFEST)) {
+            container.remove("ImageManifestDescriptor");
+        }
+        if (!version.isAtLeast(WITHOUT_ID_AMONG_ALIASES)) {
+            addNames(container);
+        }
+        container.remove("Storage");
+        ObjectNode driver = container.putObject("GraphDriver");
+        driver.putObject("Data");
+        driver.put("Name", "overlayfs");
+        container.withObjectProperty("Config").putNull("OnBuild");
+        ObjectNode settings = container.withObjectProperty("NetworkSettings");
+        settings.put("Bridge", "");
+        settings.put("HairpinMode", false);
+        settings.put("LinkLocalIPv6Address", "");
+        settings.put("LinkLocalIPv6PrefixLen", 0);
+        settings.putNull("SecondaryIPAddresses");
+        settings.putNull("SecondaryIPv6Addresses");
+        JsonNode bridge = settings.path("Networks").path("bridge");
+        TEXTS.forEach(name -> settings.put(name, bridge.path(name).asString("")));
+        NUMBERS.forEach(name -> settings.put(name, bridge.path(name).asInt(0)));
+    }
+
+    /// The aliases on users' networks contained the container's short id and host name.
+    private static void addNames(ObjectNode container) {
+        String id = container.path("Id").asString("");
+        String hostname = container.path("Config").path("Hostname").asString("");
+        for (Map.Entry<String, JsonNode> network :
+                container.path("NetworkSettings").path("Networks").properties()) {
+            if (!BUILT_IN.contains(network.getKey()) && network.getValue() instanceof ObjectNode endpoint) {
+                Set<String> aliases = new LinkedHashSet<>();
+                endpoint.path("Aliases").forEach(alias -> aliases.add(alias.asString("")));
+                aliases.add(id.substring(0, Math.min(SHORT_ID, id.length())));
+                aliases.add(hostname);
+                aliases.remove("");
+                ArrayNode all = endpoint.putArray("Aliases");
+                aliases.forEach(all::add);
+            }
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.panal.node.engine.system;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/// What images take on the disk. Each layer is there twice: as the blob that was pulled or built, and unpacked.
+///
+/// @param bytes the size of all images, the swarm's registry and incomplete pulls together
+/// @param parts sizes of each image's parts, by the image's id
+/// @param users how many images contain a part
+record ImageDiskUsage(long bytes, Map<String, Map<String, Long>> parts, Map<String, Integer> users) {
+    static ImageDiskUsage of(ImageStore store) throws IOException {
+        Map<String, Map<String, Long>> parts = new HashMap<>();
+        Set<StoredImage.Layer> unpacked = new HashSet<>();
+        for (StoredImage image : store.list()) {
+            unpacked.addAll(image.layers());
+            try {
+                parts.computeIfAbsent(image.configuration().id(), _ -> new HashMap<>())
+                        .putAll(store.parts(image));
+            } catch (ContainersException refused) {
+                // Another client may have removed the image meanwhile.
+                if (refused.reason() != ContainersException.Reason.MISSING) {
+                    throw refused;
+                }
+            }
+        }
+        Map<String, Integer> users = new HashMap<>();
+        parts.values().forEach(sizes -> sizes.keySet().forEach(part -> users.merge(part, 1, Integer::sum)));
+        long bytes = store.blobBytes()
+                + unpacked.stream().mapToLong(StoredImage.Layer::sizeBytes).sum();
+        return new ImageDiskUsage(bytes, parts, users);
+    }
+
+    long bytesOf(StoredImage image) {
+        return sum(image, 1);
+    }
+
+    long sharedBytesOf(StoredImage image) {
+        return sum(image, 2);
+    }
+
+    private long sum(StoredImage image, int leastUsers) {
+        return parts.getOrDefault(image.configuration().id(), Map.of()).entrySet().stream()
+                .filter(part -> users.getOrDefault(part.getKey(), 0) >= leastUsers)
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+}

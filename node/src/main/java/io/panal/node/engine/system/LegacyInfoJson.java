@@ -1,0 +1,41 @@
+package io.panal.node.engine.system;
+
+import io.panal.http.ApiVersion;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Converts `GET /info` to the format of older API versions.
+///
+/// Observed with Docker 28.5, in all of its API versions.
+final class LegacyInfoJson {
+    private static final int WITHOUT_FOREIGN_LAYERS = 47;
+    private static final int WITH_CONTAINERD = 46;
+    private static final int WITH_FIREWALL = 49;
+    private static final int WITH_DEVICES = 50;
+
+    private LegacyInfoJson() {}
+
+    /// Converts `GET /info`.
+    static void adapt(ObjectNode info, ApiVersion version) {
+        if (!version.isAtLeast(WITH_CONTAINERD)) {
+            info.remove("Containerd");
+        }
+        if (!version.isAtLeast(WITH_DEVICES)) {
+            info.remove("DiscoveredDevices");
+            info.put("BridgeNfIptables", false).put("BridgeNfIp6tables", false);
+        }
+        if (!version.isAtLeast(WITH_FIREWALL)) {
+            info.remove("FirewallBackend");
+            for (String program : List.of("ContainerdCommit", "RuncCommit", "InitCommit")) {
+                JsonNode id = info.path(program).path("ID");
+                info.withObjectProperty(program).set("Expected", id);
+            }
+        }
+        if (!version.isAtLeast(WITHOUT_FOREIGN_LAYERS)) {
+            info.withObjectProperty("RegistryConfig")
+                    .putNull("AllowNondistributableArtifactsCIDRs")
+                    .putNull("AllowNondistributableArtifactsHostnames");
+        }
+    }
+}

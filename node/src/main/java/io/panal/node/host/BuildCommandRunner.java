@@ -1,0 +1,184 @@
+package io.panal.node.host;
+
+import io.panal.builder.dockerfile.Build;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.containers.lifecycle.Attachment;
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.OutputReceiver;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.MountPlan;
+import io.panal.containers.plan.NetworkPlan;
+import io.panal.containers.plan.Owner;
+import io.panal.core.host.HostConfig;
+import io.panal.kernel.system.SingleUseThread;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// Runs the commands of builds, each in its own container, which is removed after its files have been read.
+public final class BuildCommandRunner implements Build.CommandRunner {
+    private static final Logger LOG = System.getLogger(BuildCommandRunner.class.getName());
+
+    private final ContainerServices host;
+    private final Containers containers;
+    private final ContainerCreation creation;
+    private final String mode;
+    private final boolean hasHostNetwork;
+    private final HostConfig options;
+    private Retention kept = Retention.NONE;
+
+    /// The containers that stay after their command has ended, until the daemon's next start.
+    public enum Retention {
+        NONE,
+        FAILED,
+        ALL
+    }
+
+    /// For builds whose client can allow the host's network only through the network mode.
+    public BuildCommandRunner(ContainerServices host, String mode, HostConfig options) {
+        this(host, mode, false, options);
+    }
+
+    /// @param mode network mode, as in `docker build --network`
+    /// @param hasHostNetwork whether a command may use the host's network, as with the mode `host`
+    /// @param options see [BuildOptions]
+    public BuildCommandRunner(ContainerServices host, String mode, boolean hasHostNetwork, HostConfig options) {
+        this.hasHostNetwork = hasHostNetwork || mode.equals("host");
+        this.host = host;
+        this.containers = host.containers();
+        this.creation = new ContainerCreation(host);
+        this.mode = mode;
+        this.options = options;
+    }
+
+    /// Call it before the first command.
+    public BuildCommandRunner keeping(Retention containers) {
+        kept = containers;
+        return this;
+    }
+
+    @Override
+    public boolean keepsContainers() {
+        return kept == Retention.ALL;
+    }
+
+    @Override
+    public <T> T run(Build.Command command, Build.Step step, Build.ResultReader<T> after)
+            throws IOException, InterruptedException {
+        String id = ContainerCreation.newId();
+        String brief = id.substring(0, 12);
+        Path secrets = secrets(host).resolve(brief);
+        try (BuildMounts mounts = BuildMounts.of(command.mounts(), host.caches(), secrets);
+                var name = creation.reserveName(id)) {
+            boolean stays = false;
+            try {
+                create(id, name.name(), command, mounts.plans());
+                step.note(" ---> Running in " + brief);
+                int code = runs(id, step.output());
+                stays = code == 0 ? kept == Retention.ALL : kept != Retention.NONE;
+                if (code != 0) {
+                    throw new BuildException(
+                            "The command '%s' returned a non-zero code: %d"
+                                    .formatted(String.join(" ", command.arguments()), code),
+                            code);
+                }
+                T seen = after.look(id);
+                if (!stays) {
+                    step.note(" ---> Removed intermediate container " + brief);
+                }
+                return seen;
+            } finally {
+                release(host, id, stays);
+            }
+        }
+    }
+
+    /// Returns the parent of the directories that hold secrets while a build's command runs.
+    public static Path secrets(ContainerServices host) {
+        return host.caches().root().resolveSibling("build-secrets");
+    }
+
+    /// Removes containers and secrets that a killed daemon left. Call it before the first build.
+    public static void clearLeftovers(ContainerServices host) {
+        for (Container container : host.containers().list()) {
+            if (container.plan().origin().owner() instanceof Owner.Build) {
+                release(host, container.id(), false);
+            }
+        }
+        try {
+            host.caches().clearLeftovers();
+            try (DirectoryStream<Path> left = Files.newDirectoryStream(Files.createDirectories(secrets(host)))) {
+                for (Path each : left) {
+                    BuildMounts.remove(each);
+                }
+            }
+        } catch (IOException failed) {
+            LOG.log(Level.WARNING, "could not remove what a build left", failed);
+        }
+    }
+
+    private void create(String id, String name, Build.Command command, List<MountPlan> mounts) throws IOException {
+        String asked = command.network().isEmpty() ? mode : command.network();
+        Optional<NetworkPlan> attached = switch (asked) {
+            case "none" -> Optional.empty();
+            case "host" -> {
+                // The author of the Dockerfile may be a stranger to the user who builds it.
+                if (!hasHostNetwork) {
+                    throw new BuildException(
+                            "network.host is not allowed: build with --allow network.host if the Dockerfile may use this host's network");
+                }
+                yield Optional.empty();
+            }
+            case "", "default", "bridge", "sandbox" ->
+                Optional.of(host.networks().attachByDefault(id, id.substring(0, 12)));
+            default -> Optional.empty();
+        };
+        ContainerCreation.Created created = creation.create(
+                BuildOptions.request(options, command, attached.isPresent() ? "default" : asked),
+                new ContainerCreation.Prepared(
+                        id, name, new Owner.Build(), command.image(), attached, Optional.empty(), mounts));
+        if (attached.isEmpty() && !List.of("none", "host").contains(asked)) {
+            new ContainerStarts(host).connectStep(created.container());
+        }
+    }
+
+    private int runs(String id, OutputReceiver output) throws IOException, InterruptedException {
+        try (Attachment attachment = containers.attach(id)) {
+            Thread reader = Thread.ofVirtual().name("build-output").start(() -> forward(attachment, output));
+            boolean _ = containers.start(id);
+            int code = containers.await(id);
+            reader.join();
+            return code;
+        }
+    }
+
+    private static void forward(Attachment attachment, OutputReceiver output) {
+        try {
+            attachment.forward(output);
+        } catch (IOException failed) {
+            LOG.log(Level.DEBUG, "could not send a build step's output", failed);
+        }
+    }
+
+    /// Also runs after an interruption, because nothing else would remove the container.
+    ///
+    /// @param stays whether the container only loses its address
+    private static void release(ContainerServices host, String id, boolean stays) {
+        try {
+            boolean _ = SingleUseThread.run(() -> {
+                if (!stays && host.containers().find(id).isPresent()) {
+                    host.containers().removeWithVolumes(id, true);
+                }
+                host.networks().detach(id);
+                return true;
+            });
+        } catch (IOException failed) {
+            LOG.log(Level.WARNING, "could not remove a build's container id=" + id, failed);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.panal.node.host;
+
+import io.panal.containers.lifecycle.ContainerEvent;
+import io.panal.containers.lifecycle.ContainerListener;
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.MountPlan;
+import io.panal.containers.specification.Volumes;
+import io.panal.network.local.LocalNetworks;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Publishes containers' events in the order in which they happened.
+///
+/// Create this before [Containers], to which it listens. It works on the listener's thread and never blocks.
+public final class ContainerEventPublisher implements ContainerListener {
+    private final EventFeed feed;
+    private final ConnectEvents connections;
+    private volatile Consumer<Runnable> afterEvents = Runnable::run;
+
+    public ContainerEventPublisher(EventFeed feed) {
+        this.feed = feed;
+        this.connections = new ConnectEvents(feed);
+    }
+
+    EventFeed feed() {
+        return feed;
+    }
+
+    /// From now on, events published for a container come after those that it has caused so far.
+    public void follow(Containers containers, LocalNetworks networks) {
+        afterEvents = containers::inTurn;
+        containers.inTurn(() -> containers.list().stream()
+                .filter(container -> container.state().isRunning())
+                .forEach(container -> connections.register(container, networks)));
+    }
+
+    @Override
+    public void happened(ContainerEvent event, Container container) {
+        switch (event) {
+            case ContainerEvent.Created created -> publish(container, "create", Map.of(), created.at());
+            case ContainerEvent.Started started -> {
+                connections.started(container, started.at());
+                publishMounts(container, "mount", started.at());
+                publish(container, "start", Map.of(), started.at());
+            }
+            case ContainerEvent.Exited exited -> {
+                publish(container, "die", exitAttributes(container, exited), exited.at());
+                connections.ended(container.id(), exited.at());
+                publishMounts(container, "unmount", exited.at());
+            }
+            case ContainerEvent.Signalled signalled ->
+                publish(container, "kill", Map.of("signal", String.valueOf(signalled.signal())), signalled.at());
+            case ContainerEvent.Stopped stopped -> publish(container, "stop", Map.of(), stopped.at());
+            case ContainerEvent.Removed removed -> {
+                publish(container, "destroy", Map.of(), removed.at());
+                connections.ended(container.id(), removed.at());
+            }
+            case ContainerEvent.OutOfMemory memory -> publish(container, "oom", Map.of(), memory.at());
+            case ContainerEvent.Paused paused -> publish(container, "pause", Map.of(), paused.at());
+            case ContainerEvent.HealthChanged changed ->
+                publish(container, "health_status: " + changed.status().word(), Map.of(), changed.at());
+            case ContainerEvent.Resumed resumed -> publish(container, "unpause", Map.of(), resumed.at());
+        }
+    }
+
+    private static Map<String, String> exitAttributes(Container container, ContainerEvent.Exited exited) {
+        Map<String, String> words = new TreeMap<>(Map.of("exitCode", String.valueOf(exited.code())));
+        if (container.state() instanceof ContainerState.Exited ended) {
+            words.put(
+                    "execDuration",
+                    String.valueOf(Duration.between(ended.startedAt(), ended.finishedAt())
+                            .toSeconds()));
+        }
+        return words;
+    }
+
+    private void publishMounts(Container container, String action, Instant at) {
+        for (MountPlan mount : container.plan().mounts()) {
+            if (mount instanceof MountPlan.Volume volume) {
+                Map<String, String> attributes = new TreeMap<>(Map.of("container", container.id(), "driver", "local"));
+                if (action.equals("mount")) {
+                    attributes.put("destination", volume.target());
+                    attributes.put("propagation", "");
+                    attributes.put("read/write", String.valueOf(!volume.readOnly()));
+                }
+                feed.publishLocal("volume", action, Volumes.nameOf(Path.of(volume.source())), attributes, at);
+            }
+        }
+    }
+
+    private void publish(Container container, String action, Map<String, String> further, Instant at) {
+        feed.publish(event(container, action, further, at));
+    }
+
+    private static EngineEvent event(Container container, String action, Map<String, String> further, Instant at) {
+        Map<String, String> attributes = new TreeMap<>();
+        attributes.put("image", ContainerDetails.image(container));
+        attributes.put("name", container.plan().name());
+        attributes.putAll(further);
+        return new EngineEvent(
+                "container",
+                action,
+                container.id(),
+                attributes,
+                container.plan().labels(),
+                "local",
+                at,
+                "");
+    }
+
+    private void publishLater(EngineEvent event) {
+        afterEvents.accept(() -> {
+            feed.publish(event);
+            connections.published(event);
+        });
+    }
+
+    /// Publishes an action on a container, after all its earlier events.
+    public void publishLater(Container container, String action, Map<String, String> further, Instant at) {
+        publishLater(event(container, action, further, at));
+    }
+
+    /// Publishes a prune event, after all earlier events of containers.
+    public void publishPruned(String type, long bytes) {
+        publishLater(EngineEvent.pruned(type, bytes));
+    }
+
+    /// Publishes that a container joined or left a network.
+    public void publishNetwork(ConnectEvents.ConnectedNetwork network, String action, String container) {
+        publishLater(ConnectEvents.event(network, action, container, Instant.now()));
+    }
+
+    /// Publishes that a container has left the networks that it was still on, as after a failed start.
+    void publishLeft(String container) {
+        afterEvents.accept(() -> connections.ended(container, Instant.now()));
+    }
+}

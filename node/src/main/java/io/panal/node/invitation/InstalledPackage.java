@@ -1,0 +1,94 @@
+package io.panal.node.invitation;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.Interrupts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+
+/// The Debian package from which this host's Panal was installed, rebuilt from the installed files.
+final class InstalledPackage {
+    private static final System.Logger LOG = System.getLogger(InstalledPackage.class.getName());
+    private static final String NOT_INSTALLED =
+            "this manager was not installed from a package, so it has none to send: build one with ./panal package, then run apt install ./panal_*.deb";
+
+    private final Path packer;
+    private final Path directory;
+    private final ReentrantLock making = new ReentrantLock();
+
+    /// @param packer path of `setup/package/pack`
+    /// @param directory the directory for built packages
+    InstalledPackage(Path packer, Path directory) {
+        this.packer = packer;
+        this.directory = directory;
+    }
+
+    /// Version and architecture as dpkg names them.
+    record Metadata(String version, String architecture) {}
+
+    /// @throws HttpRefusal if Panal was not installed from a package
+    Metadata build() throws IOException {
+        if (!Files.isExecutable(packer)) {
+            throw new HttpRefusal(409, NOT_INSTALLED);
+        }
+        Result ran = run(List.of());
+        String[] words = ran.output().split(" ", -1);
+        if (!ran.isWell() || words.length != 3) {
+            throw new HttpRefusal(409, NOT_INSTALLED);
+        }
+        return new Metadata(words[1], words[2]);
+    }
+
+    /// Builds the package in advance.
+    void prepare() {
+        Thread _ = Thread.ofVirtual().name("own-package").start(() -> {
+            try {
+                Path _ = file();
+            } catch (IOException failed) {
+                LOG.log(WARNING, () -> "could not build the package for other hosts reason=" + failed.getMessage());
+            }
+        });
+    }
+
+    /// Returns the package. Builds it on the first call, which takes some seconds.
+    Path file() throws IOException {
+        try {
+            making.lockInterruptibly();
+        } catch (InterruptedException _) {
+            throw Interrupts.failure("the host has stopped waiting");
+        }
+        try {
+            Result ran = run(List.of(directory.toString()));
+            if (!ran.isWell()) {
+                throw new HttpRefusal(500, "the manager cannot make its package: " + ran.output());
+            }
+            return Path.of(ran.output().lines().toList().getLast());
+        } finally {
+            making.unlock();
+        }
+    }
+
+    /// @param output the program's output
+    private record Result(boolean isWell, String output) {}
+
+    private Result run(List<String> arguments) throws IOException {
+        List<String> command =
+                Stream.concat(Stream.of(packer.toString()), arguments.stream()).toList();
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        try (InputStream out = process.getInputStream()) {
+            String output = new String(out.readAllBytes(), StandardCharsets.UTF_8).strip();
+            return new Result(process.waitFor() == 0, output);
+        } catch (InterruptedException _) {
+            throw Interrupts.failure("the host has stopped waiting");
+        } finally {
+            process.destroy();
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.panal.node.registry;
+
+import io.panal.containers.store.KeptBlobs;
+import io.panal.images.reference.Digest;
+import io.panal.images.registry.RegistryContent;
+import io.panal.images.registry.ContentFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// Stores the registry's blobs in containerd's store, where those of this host's images already exist.
+///
+/// @param others stores blobs whose digests containerd does not support, such as SHA-512
+record ContainerdContent(KeptBlobs blobs, ContentFiles others) implements RegistryContent {
+    private static boolean isContainerds(Digest digest) {
+        return digest.algorithm().equals("sha256");
+    }
+
+    @Override
+    public Path file(Digest digest) {
+        return isContainerds(digest) ? blobs.file(digest.hex()) : others.file(digest);
+    }
+
+    @Override
+    public void keep(Path draft, Digest digest) throws IOException {
+        if (isContainerds(digest)) {
+            try {
+                blobs.keep(draft, digest.hex());
+            } finally {
+                // Even after a failure the file may be containerd's, and nobody may append to it.
+                Files.delete(draft);
+            }
+        } else {
+            others.keep(draft, digest);
+        }
+    }
+
+    @Override
+    public void drop(Digest digest) throws IOException {
+        if (isContainerds(digest)) {
+            blobs.drop(digest.hex());
+        } else {
+            others.drop(digest);
+        }
+    }
+}

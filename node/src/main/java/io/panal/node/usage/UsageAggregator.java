@@ -1,0 +1,100 @@
+package io.panal.node.usage;
+
+import static io.panal.node.usage.UsageReport.GAP;
+import static io.panal.node.usage.UsageReport.STEPS;
+
+import io.panal.core.model.Node;
+import io.panal.core.text.Printable;
+import io.panal.kernel.system.PressureMeter.Resource;
+import io.panal.node.usage.UsageReport.Amount;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Adds up the nodes' reports as they arrive, so that a manager never holds them all.
+final class UsageAggregator {
+    private final long[] cpu = new long[STEPS];
+    private final long[] memory = new long[STEPS];
+    private final int[] measuring = new int[STEPS];
+    private final Map<String, Amount> nodes = new HashMap<>();
+    private final Map<String, Amount> services = new HashMap<>();
+    private final Map<Node, String> silent = new LinkedHashMap<>();
+    private final Map<String, long[]> pressure = new HashMap<>();
+    private final Set<String> known;
+
+    /// @param known ids of services; a node cannot add others
+    UsageAggregator(List<Node> asked, Set<String> known) {
+        this.known = known;
+        asked.forEach(node -> silent.put(node, "it did not respond in time"));
+    }
+
+    synchronized void add(Node node, UsageReport report) {
+        silent.remove(node);
+        for (int step = 0; step < STEPS; step++) {
+            if (report.cpu().get(step) != GAP) {
+                cpu[step] += report.cpu().get(step);
+                memory[step] += report.memory().get(step);
+                measuring[step]++;
+            }
+        }
+        for (Resource resource : Resource.values()) {
+            List<Long> waits = report.pressure().getOrDefault(resource.word(), List.of());
+            if (waits.size() == STEPS) {
+                long[] worst = pressure.computeIfAbsent(resource.word(), _ -> new long[STEPS]);
+                Arrays.setAll(worst, at -> Math.clamp(report.cpu().get(at) == GAP ? 0 : waits.get(at), worst[at], 100));
+            }
+        }
+        if (report.cpu().getFirst() != GAP) {
+            nodes.put(
+                    node.id().value(),
+                    new Amount(report.cpu().getFirst(), report.memory().getFirst()));
+        }
+        report.services().forEach((id, amount) -> {
+            if (known.contains(id)) {
+                services.merge(id, amount, Amount::plus);
+            }
+        });
+    }
+
+    synchronized void lacks(Node node, String reason) {
+        silent.put(node, Printable.line(reason, 200));
+    }
+
+    /// Writes cores and bytes, the oldest first, with null where no node has measured.
+    synchronized void writeTo(ObjectNode response) {
+        ArrayNode cores = response.putArray("Cpu");
+        ArrayNode bytes = response.putArray("Memory");
+        ArrayNode counts = response.putArray("Measuring");
+        ObjectNode waits = response.putObject("Pressure");
+        for (int step = STEPS - 1; step >= 0; step--) {
+            counts.add(measuring[step]);
+            for (var worst : pressure.entrySet()) {
+                waits.withArrayProperty(worst.getKey()).add(measuring[step] == 0 ? null : worst.getValue()[step]);
+            }
+            if (measuring[step] == 0) {
+                cores.addNull();
+                bytes.addNull();
+            } else {
+                cores.add(cpu[step] / 1e6);
+                bytes.add(memory[step]);
+            }
+        }
+        write(nodes, response.putObject("Nodes"));
+        write(services, response.putObject("Services"));
+        ArrayNode others = response.putArray("Silent");
+        silent.forEach((node, reason) -> others.addObject()
+                .put("ID", node.id().value())
+                .put("Hostname", node.hostname())
+                .put("Error", reason));
+    }
+
+    private static void write(Map<String, Amount> amounts, ObjectNode to) {
+        amounts.forEach(
+                (id, amount) -> to.putObject(id).put("Cpu", amount.cpu() / 1e6).put("Memory", amount.memory()));
+    }
+}

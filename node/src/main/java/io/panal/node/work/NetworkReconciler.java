@@ -1,0 +1,189 @@
+package io.panal.node.work;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.Owner;
+import io.panal.containers.store.ImageStore;
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.text.ExposedPorts;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.network.dataplane.Dataplane;
+import io.panal.network.dataplane.Sandbox;
+import io.panal.network.local.LocalNetworks;
+import io.panal.network.plan.TaskNetwork;
+import io.panal.proxy.haproxy.HttpsProxy;
+import io.panal.proxy.haproxy.OpenRequests;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+
+/// Applies the last ordered state of the host's network, and attaches tasks to it.
+///
+/// Retries what fails until it succeeds or is no longer wanted; a task that needs it gets the reason.
+final class NetworkReconciler implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(NetworkReconciler.class.getName());
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+
+    private final Dataplane dataplane;
+    private final LocalNetworks networks;
+    private final HttpsProxy proxy;
+    /// A single thread, so that a task is attached only after the networks that were ordered before it.
+    private final SerialExecutor thread = new SerialExecutor("network");
+
+    /// @param done called when the kernel matches the orders
+    private record PendingOrders(NetworkOrders orders, Runnable done) {}
+
+    private final AtomicReference<Optional<PendingOrders>> ordered = new AtomicReference<>(Optional.empty());
+    /// Used only on the thread.
+    private final TranslatedServiceCache known = new TranslatedServiceCache();
+
+    /// Written only on the thread.
+    private volatile NetworkOrders last = NetworkOrders.NONE;
+
+    NetworkReconciler(Dataplane dataplane, LocalNetworks networks, HttpsProxy proxy) {
+        this.proxy = proxy;
+        this.dataplane = dataplane;
+        this.networks = networks;
+    }
+
+    /// Applies new orders. If several arrive while others are being applied, only the last are.
+    ///
+    /// @param done called when the kernel and the proxy match these orders or later ones
+    void connect(NetworkOrders orders, Runnable done) {
+        if (ordered.getAndSet(Optional.of(new PendingOrders(orders, done))).isEmpty()) {
+            thread.perform(() -> ordered.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, FIRST_PAUSE)));
+        }
+    }
+
+    private void apply(PendingOrders desired, Duration pause) {
+        last = desired.orders();
+        if (!isApplied(desired)) {
+            thread.performAfter(pause, () -> retry(desired, pause));
+        }
+    }
+
+    /// If another program holds a port, it is tried again later, but nothing waits for it.
+    private boolean isApplied(PendingOrders desired) {
+        try {
+            boolean isWhole =
+                    dataplane.apply(NetworkPlans.state(desired.orders(), known)).isEmpty();
+            // The proxy follows the kernel, because it must reach a task before it sends it requests.
+            proxy.order(desired.orders(), desired.done());
+            return isWhole;
+        } catch (IOException | RuntimeException failed) {
+            LOG.log(WARNING, "could not apply the ordered network state, trying again", failed);
+            return false;
+        }
+    }
+
+    private void retry(PendingOrders desired, Duration pause) {
+        if (last.equals(desired.orders())) {
+            apply(desired, pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : pause);
+        }
+    }
+
+    /// Returns what to wait for before a task that has just started counts as running; empty if there is nothing
+    /// to wait for.
+    Optional<TaskReadiness> readiness(Id<Task> task, Container container, ImageStore images) throws IOException {
+        Optional<Id<Service>> service = container.plan().origin().task().map(Owner.OfTask::service);
+        if (service.isEmpty() || dataplane.attached(task.value()).isEmpty()) {
+            return Optional.empty();
+        }
+        Set<Integer> exposed = images.findWhole(container.plan().image()).stream()
+                .flatMap(image -> image.configuration().ports().stream())
+                .map(ExposedPorts::usual)
+                // An image that exposes a range does not say which of its ports the program uses.
+                .filter(port -> port.matches("[0-9]{1,5}/tcp"))
+                .map(port -> Integer.valueOf(port.substring(0, port.indexOf('/'))))
+                .filter(port -> port <= 65_535)
+                .collect(Collectors.toSet());
+        NetworkNamespace namespace = new NetworkNamespace(dataplane.namespace(task.value()));
+        TaskReadiness readiness = TaskReadiness.of(
+                task, service.get(), namespace, last, exposed, port -> proxy.awaits(service.get(), port));
+        return readiness.isAwaited() ? Optional.of(readiness) : Optional.empty();
+    }
+
+    OpenRequests openRequests(Owner.OfTask owner) {
+        return new OpenRequests(
+                owner.service(),
+                new NetworkNamespace(dataplane.namespace(owner.task().value())),
+                () -> last);
+    }
+
+    /// A network whose name this node does not know is called by its id.
+    private List<Owner.OfTask.Network> named(Assignment order) {
+        Map<String, String> names = new TreeMap<>();
+        last.known()
+                .forEach(network ->
+                        names.put(network.id().value(), network.spec().name()));
+        last.overlays().forEach(overlay -> names.put(overlay.id().value(), overlay.name()));
+        return order.attachments().stream()
+                .filter(attachment -> !attachment.addresses().isEmpty())
+                .map(attachment -> {
+                    String id = attachment.network().value();
+                    String address = attachment.addresses().getFirst().split("/", 2)[0];
+                    return new Owner.OfTask.Network(id, names.getOrDefault(id, id), address);
+                })
+                .sorted(Comparator.comparing(Owner.OfTask.Network::name))
+                .toList();
+    }
+
+    /// Attaches the task to networks that this node creates without the swarm.
+    private List<TaskNetwork.Attachment> attachLocal(Assignment order, String hostname) throws IOException {
+        List<TaskNetwork.Attachment> joined = new ArrayList<>();
+        for (Task.Attachment desired : order.attachments()) {
+            Optional<Network> network = last.known().stream()
+                    .filter(known -> known.id().equals(desired.network()) && known.isOfNode())
+                    .findFirst();
+            if (network.isPresent()) {
+                Network.NetworkSpec spec = network.get().spec();
+                List<String> names =
+                        new ArrayList<>(List.of(hostname, order.service().name()));
+                names.addAll(desired.aliases());
+                var here = new LocalNetworks.SwarmNetwork(
+                        network.get().id().value(),
+                        spec.name(),
+                        spec.driver(),
+                        spec.internal(),
+                        spec.configFrom().map(Network.Model::network).orElse(""));
+                joined.add(networks.join(order.task().value(), here, names));
+            }
+        }
+        return joined;
+    }
+
+    record TaskAttachment(Sandbox sandbox, List<Owner.OfTask.Network> networks) {}
+
+    /// @throws IOException with the reason for the user
+    TaskAttachment attach(Assignment order, String hostname) throws IOException, InterruptedException {
+        return thread.await(() -> new TaskAttachment(
+                dataplane.attach(NetworkPlans.task(order, hostname, last).attachedTo(attachLocal(order, hostname))),
+                named(order)));
+    }
+
+    /// Safe to repeat.
+    void detach(String task) throws IOException {
+        dataplane.detach(task);
+        networks.keepTasks(other -> !other.equals(task));
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+}

@@ -1,0 +1,68 @@
+package io.panal.node.work;
+
+import io.panal.kernel.system.HeldLock;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// Limits how many pieces of work run at once. Work that completes a task's start goes before work that begins one,
+/// so that tasks become ready one after the other instead of all at the end.
+final class PrioritySemaphore {
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition forFirst = lock.newCondition();
+    private final Condition forOthers = lock.newCondition();
+    private int freePermits;
+    private int firstWaiting;
+
+    /// @param permits how many may run at once, at least 1
+    PrioritySemaphore(int permits) {
+        freePermits = permits;
+    }
+
+    /// Waits for permission, before all callers of [#enter]; return it with [#leave].
+    void enterFirst() throws InterruptedException {
+        lock.lockInterruptibly();
+        firstWaiting++;
+        try {
+            while (freePermits == 0) {
+                forFirst.await();
+            }
+            freePermits--;
+        } finally {
+            firstWaiting--;
+            wake();
+            lock.unlock();
+        }
+    }
+
+    /// Waits for permission; return it with [#leave].
+    void enter() throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            while (freePermits == 0 || firstWaiting > 0) {
+                forOthers.await();
+            }
+            freePermits--;
+        } finally {
+            wake();
+            lock.unlock();
+        }
+    }
+
+    void leave() {
+        try (var _ = HeldLock.lock(lock)) {
+            freePermits++;
+            wake();
+        }
+    }
+
+    /// A thread that was woken but did not take the permission must wake the next one.
+    private void wake() {
+        if (freePermits > 0) {
+            if (firstWaiting > 0) {
+                forFirst.signal();
+            } else {
+                forOthers.signal();
+            }
+        }
+    }
+}

@@ -1,0 +1,607 @@
+package io.panal.node.work;
+
+import static java.lang.System.Logger.Level.DEBUG;
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.containers.fence.TaskFences;
+import io.panal.containers.images.EarlyPulls;
+import io.panal.containers.images.ImageSource;
+import io.panal.containers.lifecycle.ContainerEvent;
+import io.panal.containers.lifecycle.ContainerHooks;
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.logs.KeptLogs;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.Health;
+import io.panal.containers.plan.MountPlan;
+import io.panal.containers.plan.NetworkPlan;
+import io.panal.containers.plan.Owner;
+import io.panal.containers.specification.Volumes;
+import io.panal.core.access.Stacks;
+import io.panal.core.agent.AgentEffect;
+import io.panal.core.agent.AgentEvent;
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.agent.TaskImage;
+import io.panal.core.agent.TaskRequests;
+import io.panal.core.host.CreateContainer;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Id;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.ServiceExtensions.Hook;
+import io.panal.core.model.ServiceExtensions.Hooks;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskExtensions;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.text.ImageNames;
+import io.panal.kernel.system.Interrupts;
+import io.panal.network.dataplane.Dataplane;
+import io.panal.network.dataplane.FreePort;
+import io.panal.network.local.LocalNetworks;
+import io.panal.network.plan.TaskNetwork;
+import io.panal.node.host.ContainerCreation;
+import io.panal.node.host.ContainerNetworks;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerVolumes;
+import io.panal.node.usage.LoadReporter;
+import io.panal.proxy.haproxy.HttpsProxy;
+import io.panal.volumes.keeper.VolumeKeeper;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// Carries out the agent's effects on this host, each on a virtual thread, and reports the results as events.
+public final class TaskExecutor implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(TaskExecutor.class.getName());
+    /// With more at once, the runtime's processes only wait for each other.
+    private static final int CONTAINERS_AT_ONCE = 2 * Runtime.getRuntime().availableProcessors() + 4;
+
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+    private static final int KILL = 9;
+
+    private final Containers containers;
+    private final Dataplane dataplane;
+    private final LocalNetworks networks;
+    private final EarlyPulls images;
+    private final VolumeKeeper volumes;
+    private final TaskFiles files;
+    private final ContainerCreation creation;
+    private final TaskDirectories here;
+    private final Consumer<AgentEvent> agent;
+    private final PrioritySemaphore runtime = new PrioritySemaphore(CONTAINERS_AT_ONCE);
+    /// Limits the tasks whose volumes must be mounted, so that a silent server holds no permit of the other tasks.
+    private final PrioritySemaphore mounting = new PrioritySemaphore(CONTAINERS_AT_ONCE);
+
+    private final NetworkReconciler network;
+    private final TaskHooks hooks;
+    private final ContainerVolumes mounted;
+    private final LoadReporter load;
+    private final HostRequirementWatch requirements;
+    private final Map<String, Id<Task>> taskByContainer = new ConcurrentHashMap<>();
+    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("work-", 0).factory());
+
+    /// @param agent receives the results
+    public TaskExecutor(
+            ContainerServices host,
+            Dataplane dataplane,
+            HttpsProxy proxy,
+            ImageSource images,
+            VolumeKeeper volumes,
+            TaskDirectories here,
+            Consumer<AgentEvent> agent) {
+        this.containers = host.containers();
+        this.networks = host.networks().local();
+        this.dataplane = dataplane;
+        this.network = new NetworkReconciler(dataplane, networks, proxy);
+        this.images = new EarlyPulls(images);
+        this.mounted = host.volumes();
+        this.volumes = volumes;
+        this.files = new TaskFiles(here.run().resolve("files"));
+        this.creation = new ContainerCreation(host);
+        this.here = here;
+        this.agent = agent;
+        this.hooks = new TaskHooks(containers, creation);
+        this.load = new LoadReporter(containers, proxy.counter());
+        this.requirements =
+                new HostRequirementWatch(new HostRequirementProbe(host)::isMet, HostRequirementWatch.SILENCE_TIMEOUT);
+    }
+
+    /// Returns the part that checks what services need on this host. It ends with this one.
+    public HostRequirementWatch requirements() {
+        return requirements;
+    }
+
+    /// The part that measures services that scale. It ends with this one.
+    public LoadReporter load() {
+        return load;
+    }
+
+    public TaskFences fences() {
+        return containers.fences();
+    }
+
+    public KeptLogs keptLogs() {
+        return containers.keptLogs();
+    }
+
+    /// The part that follows the orders about volumes. It ends with this one.
+    public VolumeKeeper volumes() {
+        return volumes;
+    }
+
+    /// Reports to the agent which tasks of the swarm exist on this host.
+    public void report() throws IOException {
+        hooks.removeLeftovers();
+        List<AgentEvent.FoundTask> found = new ArrayList<>();
+        Set<String> connected = new TreeSet<>();
+        for (Container container : containers.list()) {
+            ContainerNetworks.describe(dataplane, container);
+            Optional<Owner.OfTask> task = container.plan().origin().task();
+            if (task.isEmpty()) {
+                // A container that has ended may be about to start again, and its networks must be attached
+                // before.
+                connected.add(TaskNetwork.standaloneId(container.id()));
+                continue;
+            }
+            if (!(container.state() instanceof ContainerState.Exited)) {
+                connected.add(task.get().task().value());
+            }
+            taskByContainer.put(container.id(), task.get().task());
+            found.add(describe(task.get(), container));
+        }
+        dataplane.sweep(connected);
+        networks.keepTasks(connected::contains);
+        agent.accept(new AgentEvent.Found(found));
+        found.stream()
+                .filter(each -> each.condition() == AgentEvent.FoundTask.Condition.WARMING)
+                .forEach(each -> followChecks(each.task(), each.containerId()));
+        found.stream()
+                .filter(each -> each.condition() == AgentEvent.FoundTask.Condition.UNHEALTHY)
+                .forEach(each -> healthChanged(each.task(), each.containerId(), Health.Status.UNHEALTHY));
+    }
+
+    /// Removes the containers of all tasks, running or not, with their anonymous volumes and their logs.
+    ///
+    /// @throws IOException the last failure, after trying to remove all the others
+    public static void removeAll(Containers containers) throws IOException {
+        Optional<IOException> refused = Optional.empty();
+        for (Container container : containers.list()) {
+            if (container.isOfTask()) {
+                try {
+                    containers.removeWithVolumes(container.id(), true);
+                } catch (IOException failed) {
+                    refused = Optional.of(failed);
+                }
+            }
+        }
+        containers.fences().ordered(List.of());
+        containers.keptLogs().clear();
+        if (refused.isPresent()) {
+            throw refused.get();
+        }
+    }
+
+    private AgentEvent.FoundTask describe(Owner.OfTask owner, Container container) {
+        Id<Task> task = owner.task();
+        List<PortConfig> ports = owner.ports();
+        return switch (container.state()) {
+            case ContainerState.Created _ ->
+                new AgentEvent.FoundTask(task, container.id(), AgentEvent.FoundTask.Condition.CREATED, 0, 0, ports);
+            case ContainerState.Running running ->
+                new AgentEvent.FoundTask(task, container.id(), condition(container), running.pid(), 0, ports);
+            case ContainerState.Exited exited ->
+                new AgentEvent.FoundTask(task, container.id(), condition(task, exited), 0, exited.code(), ports);
+        };
+    }
+
+    private AgentEvent.FoundTask.Condition condition(Id<Task> task, ContainerState.Exited exited) {
+        if (exited.code() != 0 && fences().hasLapsed(task)) {
+            return AgentEvent.FoundTask.Condition.LAPSED;
+        }
+        if (exited.withHost()) {
+            return AgentEvent.FoundTask.Condition.ENDED_WITH_HOST;
+        }
+        return exited.outOfMemory()
+                ? AgentEvent.FoundTask.Condition.OUT_OF_MEMORY
+                : AgentEvent.FoundTask.Condition.EXITED;
+    }
+
+    private static AgentEvent.FoundTask.Condition condition(Container running) {
+        return switch (running.health().map(Health::status).orElse(Health.Status.HEALTHY)) {
+            case STARTING -> AgentEvent.FoundTask.Condition.WARMING;
+            case HEALTHY -> AgentEvent.FoundTask.Condition.RUNNING;
+            case UNHEALTHY -> AgentEvent.FoundTask.Condition.UNHEALTHY;
+        };
+    }
+
+    /// Handles an event of any container of this host.
+    public void handleEvent(ContainerEvent event) {
+        switch (event) {
+            case ContainerEvent.Exited(String id, int code, var _, boolean outOfMemory) ->
+                Optional.ofNullable(taskByContainer.get(id))
+                        .ifPresent(task -> threads.execute(() -> exited(task, code, outOfMemory)));
+            case ContainerEvent.HealthChanged(String id, Health.Status status, var _) ->
+                Optional.ofNullable(taskByContainer.get(id)).ifPresent(task -> healthChanged(task, id, status));
+            case ContainerEvent.Created _,
+                    ContainerEvent.Started _,
+                    ContainerEvent.Signalled _,
+                    ContainerEvent.Stopped _,
+                    ContainerEvent.Removed _,
+                    ContainerEvent.OutOfMemory _,
+                    ContainerEvent.Paused _,
+                    ContainerEvent.Resumed _ -> {}
+        }
+    }
+
+    /// Begins to carry out one effect; returns at once.
+    public void perform(AgentEffect effect) {
+        switch (effect) {
+            case AgentEffect.Connect(String session, long generation, NetworkOrders orders) ->
+                network.connect(orders, () -> agent.accept(new AgentEvent.Connected(session, generation)));
+            case AgentEffect.Acknowledge _ ->
+                throw new IllegalStateException("this effect is for the leader, not for the host");
+            case AgentEffect.Prepare(Assignment order) -> threads.execute(failing(order.task(), () -> prepare(order)));
+            case AgentEffect.Pull pull -> threads.execute(() -> images.pull(pull, agent));
+            case AgentEffect.Start(Id<Task> task, String container) ->
+                threads.execute(failing(task, () -> start(task, container)));
+            case AgentEffect.Abandon(Id<Task> task, String container) ->
+                threads.execute(() -> hooks.abandon(container).forEach(each -> kill(task, each)));
+            case AgentEffect.Stop(Id<Task> task, String container, String signal, Duration grace, boolean isSurplus) ->
+                threads.execute(() -> stop(task, container, signal, isSurplus ? drain(container, grace) : grace));
+            case AgentEffect.Remove(Id<Task> task, String container) -> threads.execute(() -> remove(task, container));
+            case AgentEffect.SendReports _ -> throw new IllegalStateException("reports go to the leader, not to the host");
+        }
+    }
+
+    /// After a bug, the task must not wait for ever. The daemon goes on, because an image may be the cause.
+    private Runnable failing(Id<Task> task, Runnable work) {
+        return () -> {
+            try {
+                work.run();
+            } catch (RuntimeException bug) {
+                if (!threads.isShutdown()) {
+                    agent.accept(new AgentEvent.Failed(task, "internal error, see the node's log: " + bug));
+                }
+                throw bug;
+            }
+        };
+    }
+
+    /// Assigns free host ports to published ports that have no number yet.
+    private static Assignment withPorts(Assignment order) throws IOException {
+        List<PortConfig> ports = new ArrayList<>();
+        for (PortConfig desired : order.hostPorts()) {
+            boolean isOpen = desired.publishedPort() == 0;
+            ports.add(
+                    isOpen ? desired.publishedAt(FreePort.of(desired.protocol().word())) : desired);
+        }
+        return order.publishing(ports);
+    }
+
+    private void prepare(Assignment order) {
+        Id<Task> task = order.task();
+        TaskStatus.Reason kind = TaskStatus.Reason.IMAGE_UNAVAILABLE;
+        try {
+            String image = images.ensure(TaskImage.of(order));
+            Assignment hooked = withHookImages(order);
+            kind = TaskStatus.Reason.OTHER;
+            CreateContainer request =
+                    TaskRequests.of(order, here.node(), here.description().get());
+            List<ContainerSpec.Mount> mounts = request.hostConfig().files().mounts();
+            volumes.refuseUncarried(mounts);
+            volumes.await(order.volumes());
+            if (order.service().isConfined()) {
+                for (ContainerSpec.Mount mount : TaskRequests.container(order).mounts()) {
+                    mounted.requireOwn(mount);
+                }
+            }
+            // Before it takes its turn, so that a silent mount delays no other task.
+            boolean hasLocalData = mounted.requireMounted(mounts);
+            PrioritySemaphore limit = mounted.hasDriverOptions(mounts) ? mounting : runtime;
+            limit.enter();
+            try {
+                Assignment numbered = withPorts(hooked);
+                String container = create(numbered, image);
+                boolean isPinned =
+                        ImageNames.hasDigest(TaskRequests.container(order).image());
+                String digest = isPinned
+                        ? ""
+                        : containers.find(container).map(Container::image).orElse("");
+                agent.accept(new AgentEvent.Prepared(task, container, numbered.hostPorts(), digest, hasLocalData));
+            } finally {
+                limit.leave();
+            }
+        } catch (IOException | IllegalArgumentException refused) {
+            releaseResources(task);
+            agent.accept(new AgentEvent.Failed(task, kind, String.valueOf(refused.getMessage())));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Pulls the images of hooks too.
+    private Assignment withHookImages(Assignment order) throws IOException, InterruptedException {
+        Optional<Hooks> desired = order.extensions().map(TaskExtensions::hooks);
+        if (desired.stream()
+                .flatMap(declared -> declared.preStart().stream())
+                .allMatch(hook -> hook.image().isEmpty())) {
+            return order;
+        }
+        List<Hook> before = new ArrayList<>();
+        for (Hook hook : desired.orElse(Hooks.NONE).preStart()) {
+            before.add(
+                    hook.image().isEmpty()
+                            ? hook
+                            : hook.from(images.ensure(TaskImage.of(order).ofHook(hook.image()))));
+        }
+        return order.hooked(desired.orElse(Hooks.NONE).startingWith(before));
+    }
+
+    /// Prepares what a request cannot say, the task's files and its network, and creates its container.
+    private String create(Assignment order, String image) throws IOException, InterruptedException {
+        CreateContainer request =
+                TaskRequests.of(order, here.node(), here.description().get());
+        String id = ContainerCreation.newId();
+        List<MountPlan> mounts = files.write(order, TaskRequests.container(order));
+        String asked = request.config().hostname();
+        String hostname = asked.isEmpty() ? id.substring(0, 12) : asked;
+        Optional<NetworkReconciler.TaskAttachment> attached =
+                order.onHost() ? Optional.empty() : Optional.of(network.attach(order, hostname));
+        var owner = new Owner.OfTask(
+                order.task(),
+                order.service().id(),
+                order.hostPorts(),
+                order.extensions().map(TaskExtensions::hooks).orElse(Hooks.NONE),
+                attached.map(NetworkReconciler.TaskAttachment::networks).orElse(List.of()),
+                order.mayShareShim()
+                        ? containers.sharedShim(Stacks.of(order.service().labels()), order.slot())
+                        : "",
+                order.service().isConfined(),
+                Stacks.of(order.service().labels()));
+        var created = creation.create(
+                request,
+                new ContainerCreation.Prepared(
+                        id,
+                        order.subject(here.node()).name(),
+                        owner,
+                        image,
+                        attached.map(network -> new NetworkPlan.Joined(
+                                network.sandbox().namespace().toString())),
+                        attached.map(network -> NetworkPlans.names(hostname, network.sandbox())),
+                        mounts));
+        created.warnings()
+                .forEach(reason ->
+                        LOG.log(INFO, () -> "option ignored task=%s reason=%s".formatted(order.task(), reason)));
+        taskByContainer.put(id, order.task());
+        ContainerNetworks.describe(dataplane, created.container());
+        return id;
+    }
+
+    private void start(Id<Task> task, String container) {
+        try {
+            fences().await(task);
+            hooks.beforeStart(container);
+            Optional<Container> created = containers.find(container);
+            boolean mustMount = created.isPresent()
+                    && Volumes.firstWithOptions(created.get()).isPresent();
+            PrioritySemaphore limit = mustMount ? mounting : runtime;
+            limit.enterFirst();
+            try {
+                boolean _ = containers.start(container);
+            } finally {
+                limit.leave();
+            }
+            new ContainerHooks(containers).afterStart(container);
+            started(task, container);
+        } catch (IOException refused) {
+            releaseResources(task);
+            var failed = new AgentEvent.Failed(task, "starting container failed: " + refused.getMessage());
+            agent.accept(fences().explained(task, failed));
+            kill(task, container);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Stops the container of a task that has failed, because its program may still run.
+    private void kill(Id<Task> task, String container) {
+        try {
+            containers.kill(container, KILL);
+        } catch (IOException gone) {
+            LOG.log(
+                    DEBUG,
+                    () -> "could not kill the container of a failed task task=%s reason=%s".formatted(task, gone));
+        }
+    }
+
+    /// The process id is 0 if the container has already ended.
+    private void started(Id<Task> task, String container) {
+        Optional<Container> started = containers.find(container);
+        int pid = started.map(now -> now.state() instanceof ContainerState.Running running ? running.pid() : 0)
+                .orElse(0);
+        Optional<Health> health = started.flatMap(Container::health);
+        if (health.isPresent()) {
+            agent.accept(new AgentEvent.Warming(task, pid));
+            // The health check may have had a result before the agent knew that there is one.
+            healthChanged(task, container, health.get().status());
+            followChecks(task, container);
+        } else if (pid == 0 || !isAwaited(task, started.get(), pid)) {
+            agent.accept(new AgentEvent.Started(task, pid));
+        }
+    }
+
+    /// If clients must wait for the task, reports it as starting, and as ready once it listens.
+    private boolean isAwaited(Id<Task> task, Container container, int pid) {
+        try {
+            Optional<TaskReadiness> readiness = network.readiness(task, container, containers.images());
+            if (readiness.isEmpty()) {
+                return false;
+            }
+            agent.accept(new AgentEvent.Warming(task, pid));
+            threads.execute(() -> awaitReadiness(task, container.id(), readiness.get()));
+            return true;
+        } catch (IOException gone) {
+            LOG.log(DEBUG, () -> "could not inspect the task's container task=%s reason=%s".formatted(task, gone));
+            return false;
+        }
+    }
+
+    /// If the container has ended, only its end is reported: a task that seemed ready for a moment would replace
+    /// another.
+    private void awaitReadiness(Id<Task> task, String container, TaskReadiness readiness) {
+        BooleanSupplier isRunning = () -> containers
+                .find(container)
+                .filter(now -> now.state().isRunning())
+                .isPresent();
+        try {
+            readiness.await(isRunning);
+        } catch (IOException gone) {
+            LOG.log(DEBUG, () -> "could not wait for the task's container task=%s reason=%s".formatted(task, gone));
+        }
+        if (isRunning.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
+            agent.accept(new AgentEvent.Healthy(task));
+        }
+    }
+
+    private void healthChanged(Id<Task> task, String container, Health.Status health) {
+        switch (health) {
+            case STARTING -> {}
+            case HEALTHY -> agent.accept(new AgentEvent.Healthy(task));
+            case UNHEALTHY -> agent.accept(new AgentEvent.Unhealthy(task, checkOutput(container)));
+        }
+    }
+
+    /// Each new output is a write to the swarm's state, so the pauses grow.
+    private void followChecks(Id<Task> task, String container) {
+        threads.execute(() -> Interrupts.runOrReturn(() -> {
+            for (int seconds = 5; isStarting(container); seconds = Math.min(60, seconds + 5)) {
+                Thread.sleep(Duration.ofSeconds(seconds));
+                agent.accept(new AgentEvent.CheckFailed(task, checkOutput(container)));
+            }
+        }));
+    }
+
+    private boolean isStarting(String container) {
+        return containers
+                .find(container)
+                .filter(found ->
+                        found.state().isRunning() && condition(found) == AgentEvent.FoundTask.Condition.WARMING)
+                .isPresent();
+    }
+
+    /// The output of the last health check that has failed.
+    private String checkOutput(String container) {
+        return containers.find(container).flatMap(Container::health).stream()
+                .flatMap(health -> health.log().reversed().stream())
+                .filter(probe -> probe.code() != 0)
+                .findFirst()
+                .map(Health.Probe::summary)
+                .orElse("");
+    }
+
+    private Duration drain(String container, Duration grace) {
+        return containers
+                .find(container)
+                .flatMap(found -> found.plan().origin().task())
+                .map(owner -> network.openRequests(owner).await(grace))
+                .orElse(grace);
+    }
+
+    /// The agent learns of the end through the container's event. A container that no longer exists counts as
+    /// ended.
+    private void stop(Id<Task> task, String container, String signal, Duration grace) {
+        Interrupts.runOrReturn(() ->
+                stopContainer(task, container, signal, new ContainerHooks(containers).beforeStop(container, grace)));
+    }
+
+    private void stopContainer(Id<Task> task, String container, String signal, Duration grace) {
+        try {
+            if (!containers.stop(container, signal.isEmpty() ? Optional.empty() : Optional.of(signal), grace)) {
+                exited(task, 0, false);
+            }
+        } catch (IOException refused) {
+            if (isMissing(refused)) {
+                exited(task, 0, false);
+            } else {
+                LOG.log(WARNING, "could not stop the container task=" + task, refused);
+                retryLater(() -> stopContainer(task, container, signal, grace));
+            }
+        }
+    }
+
+    private void exited(Id<Task> task, int code, boolean outOfMemory) {
+        releaseResources(task);
+        agent.accept(fences().explained(task, new AgentEvent.Exited(task, code, outOfMemory)));
+    }
+
+    private void remove(Id<Task> task, String container) {
+        try {
+            if (!container.isEmpty()) {
+                taskByContainer.remove(container);
+                hooks.forget(container);
+                volumes.beforeRemoval(container);
+                containers.removeWithVolumes(container, true);
+            }
+            fences().removed(task);
+            network.detach(task.value());
+            files.remove(task);
+            agent.accept(new AgentEvent.Removed(task));
+        } catch (IOException refused) {
+            if (isMissing(refused)) {
+                releaseResources(task);
+                agent.accept(new AgentEvent.Removed(task));
+            } else {
+                LOG.log(WARNING, "could not remove the task task=" + task, refused);
+                retryLater(() -> remove(task, container));
+            }
+        }
+    }
+
+    private static boolean isMissing(IOException refused) {
+        return refused instanceof ContainersException known && known.reason() == ContainersException.Reason.MISSING;
+    }
+
+    private void retryLater(Runnable piece) {
+        try {
+            Thread.sleep(RETRY_PAUSE);
+            piece.run();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Releases the task's network attachments and files.
+    private void releaseResources(Id<Task> task) {
+        fences().ended(task);
+        try {
+            network.detach(task.value());
+            files.remove(task);
+        } catch (IOException failed) {
+            LOG.log(WARNING, "could not detach the task's network task=" + task, failed);
+        }
+    }
+
+    /// Accepts no more work; containers on this host continue to run.
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        network.close();
+        load.close();
+        requirements.close();
+        volumes.close();
+        LOG.log(INFO, "work ended");
+    }
+}

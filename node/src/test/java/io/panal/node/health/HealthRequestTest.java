@@ -1,0 +1,76 @@
+package io.panal.node.health;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.health.Problems;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Id;
+import io.panal.core.model.Problem;
+import io.panal.node.health.HealthRequest.ListProblems;
+import io.panal.node.health.HealthRequest.Reply;
+import io.panal.node.health.HealthRequest.ShowScaling;
+import io.panal.node.health.HealthRequest.TestReceiver;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HealthRequestTest {
+    private static final List<Problem> PROBLEMS =
+            Problems.ofNode(Problem.Subject.SWARM, List.of(Condition.warning(Condition.Kind.DISK, "full", "free it")));
+
+    /// That of release 0.2.0.
+    record PreviousReply(boolean isUnderstood, List<Problem> problems, String error) {}
+
+    private static byte[] previousLeader(byte[] request) {
+        String text = new String(request, UTF_8);
+        if (text.startsWith("/")) {
+            return ("scaling of " + text.substring(1)).getBytes(UTF_8);
+        }
+        return Codec.BINARY.write(
+                text.isEmpty()
+                        ? new PreviousReply(true, PROBLEMS, "")
+                        : new PreviousReply(true, List.of(), "no " + text));
+    }
+
+    private static byte[] leader(byte[] request) {
+        return HealthRequest.respond(request, question -> switch (question) {
+            case HealthRequest.ShowTraffic _ -> new HealthRequest.Reply(List.of(), "", "");
+            case ListProblems _ -> new Reply(PROBLEMS, "", "");
+            case ShowScaling show -> new Reply(List.of(), "scaling of " + show.service(), "");
+            case TestReceiver test -> new Reply(List.of(), "", "no " + test.name());
+        });
+    }
+
+    @ParameterizedTest(name = "of 0.2.0: {0}")
+    @ValueSource(booleans = {false, true})
+    void aLeaderOfEitherReleaseAnswersEachQuestion(boolean isPrevious) throws Exception {
+        HealthRequest.LeaderTransport leader = request -> Optional.of(isPrevious ? previousLeader(request) : leader(request));
+        assertThat(new ListProblems().askOf(leader).map(Reply::problems)).contains(PROBLEMS);
+        assertThat(new ShowScaling(new Id<>("web")).askOf(leader).map(Reply::scaling))
+                .contains("scaling of web");
+        assertThat(new HealthRequest.ShowTraffic("").askOf(leader).map(Reply::traffic))
+                .contains(List.of());
+        assertThat(new TestReceiver("ops").askOf(leader).map(Reply::error)).contains("no ops");
+    }
+
+    @Test
+    void aManagerOfThePreviousReleaseGetsWhatItExpects() {
+        for (String text : List.of("", "o", "ops")) {
+            assertThat(Codec.BINARY.read(leader(text.getBytes(UTF_8)), PreviousReply.class))
+                    .isEqualTo(Codec.BINARY.read(previousLeader(text.getBytes(UTF_8)), PreviousReply.class));
+        }
+        assertThat(leader("/web".getBytes(UTF_8))).asString(UTF_8).isEqualTo("scaling of web");
+    }
+
+    @Test
+    void aReceiversNameAsksNoOtherQuestion() throws Exception {
+        assertThat(new TestReceiver("/web")
+                        .askOf(request -> Optional.of(leader(request)))
+                        .map(Reply::error))
+                .contains("no /web");
+    }
+}

@@ -1,0 +1,75 @@
+package io.panal.program.lab;
+
+import io.panal.client.session.CommandFailure;
+import io.panal.core.ProgressTimeout;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/// Switches the lab's machines off and on, without changing the swarm and its services.
+record LabPower(LabSettings site) {
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
+    /// Each look costs a TLS handshake on both sides, on processors that the machines need.
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+
+    int stop() throws CommandFailure {
+        List<String> running = machines("Running");
+        if (!running.isEmpty()) {
+            // Workers first, so that they can still notify the managers.
+            List<String> words = new ArrayList<>(List.of("stop"));
+            words.addAll(running.reversed());
+            String _ = LabCommands.must(LabCommands.machine(site, words), "stopping the machines");
+        }
+        new RegistryProcess(site).stop();
+        say("%d machines are off. panal lab start switches them on again.".formatted(running.size()));
+        return 0;
+    }
+
+    /// Returns when the swarm has a leader and all nodes are ready.
+    int start() throws CommandFailure, IOException {
+        List<String> stopped = machines("Stopped");
+        boolean _ = new RegistryProcess(site).start();
+        if (!stopped.isEmpty()) {
+            List<String> words = new ArrayList<>(List.of("start"));
+            words.addAll(stopped);
+            String _ = LabCommands.must(LabCommands.machine(site, words), "starting the machines");
+        }
+        String first = LabSettings.MANAGERS.getFirst();
+        String address = LabCommands.must(LabCommands.machine(site, List.of("ip", first)), "asking for " + first)
+                .strip();
+        var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
+        LabCommands.CommandResult nodes = LabCommands.docker(site, first, address, "node", "ls");
+        while (!nodes.isWell() || nodes.output().matches("(?s).* (Down|Unknown|Unreachable) .*")) {
+            if (timeout.isOver(nodes.output())) {
+                throw CommandFailure.because("the machines are on, but the swarm is still incomplete %s:\n%s"
+                        .formatted(timeout.spent(), nodes.output().strip()));
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            nodes = LabCommands.docker(site, first, address, "node", "ls");
+        }
+        say(nodes.output().strip());
+        return 0;
+    }
+
+    private List<String> machines(String state) throws CommandFailure {
+        List<String> found = new ArrayList<>();
+        for (String name : LabSettings.machines()) {
+            LabCommands.CommandResult ran = LabCommands.machine(site, List.of("status", name));
+            if (!ran.isWell()) {
+                throw CommandFailure.because("the lab is incomplete: panal lab creates what is missing");
+            }
+            if (ran.output().strip().equals(state)) {
+                found.add(name);
+            }
+        }
+        return found;
+    }
+
+    private void say(String text) {
+        if (!site.quiet()) {
+            site.session().out().println(text);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.panal.program.lab;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.Session;
+import io.panal.client.session.CommandFailure;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The places and settings of a lab.
+///
+/// @param home the directory of the installed program
+/// @param storage where its machines are stored
+/// @param cidr the machines' network, given as this host's address in it
+/// @param options the options of `panal machine create`
+record LabSettings(Path home, Path storage, String cidr, List<String> options, boolean quiet, Session session) {
+    static final List<String> MANAGERS = IntStream.rangeClosed(1, 3)
+            .mapToObj(i -> "docker-swarm-manager-" + i)
+            .toList();
+    static final List<String> WORKERS = IntStream.rangeClosed(1, 3)
+            .mapToObj(i -> "docker-swarm-worker-" + i)
+            .toList();
+    static final int REGISTRY_PORT = 5000;
+    /// Images built from Debian's packages; they outlive the lab.
+    static final Path CACHE = Path.of("/var/cache/panal/images");
+    static final String DEFAULT_STORAGE = "/var/lib/panal-machines";
+    static final String DEFAULT_CIDR = "192.168.66.1/24";
+
+    static LabSettings of(Arguments arguments, Session session) throws CommandFailure {
+        String home = session.variable("PANAL_HOME");
+        if (home.isEmpty()) {
+            throw CommandFailure.because("PANAL_HOME is not set: start this program with its launcher, panal");
+        }
+        String storage = arguments.text("storage-path", session.variable("MACHINE_STORAGE_PATH"));
+        List<String> options = Stream.of("cidr", "cpus", "memory")
+                .filter(arguments::has)
+                .flatMap(option -> Stream.of("--" + option, arguments.text(option)))
+                .toList();
+        LabSettings asked = new LabSettings(
+                Path.of(home),
+                Path.of(storage.isEmpty() ? DEFAULT_STORAGE : storage),
+                arguments.text("cidr", DEFAULT_CIDR),
+                options,
+                arguments.isOn("quiet"),
+                session);
+        return arguments.has("cidr") ? asked : asked.whereItIs();
+    }
+
+    /// The same site with the network of existing machines, so that users need not repeat `--cidr`.
+    private LabSettings whereItIs() {
+        for (String name : machines()) {
+            LabCommands.CommandResult ran = LabCommands.machine(this, List.of("inspect", "-f", "{{.Driver.HostOnlyCIDR}}", name));
+            String known = ran.output().strip();
+            if (ran.isWell() && !known.equals(cidr)) {
+                List<String> there = new ArrayList<>(options);
+                there.addAll(List.of("--cidr", known));
+                return new LabSettings(home, storage, known, there, quiet, session);
+            }
+            if (ran.isWell()) {
+                return this;
+            }
+        }
+        return this;
+    }
+
+    static List<String> machines() {
+        return Stream.concat(MANAGERS.stream(), WORKERS.stream()).toList();
+    }
+
+    /// This host's address in the machines' network.
+    String address() {
+        int slash = cidr.indexOf('/');
+        return slash < 0 ? cidr : cidr.substring(0, slash);
+    }
+
+    String registry() {
+        return address() + ":" + REGISTRY_PORT;
+    }
+
+    /// The registry's address as a mirror of the public registry.
+    String mirror() {
+        return "http://" + registry();
+    }
+
+    /// The commands that a user's shell needs first, so that the printed commands work in it.
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        if (!session.variable("SUDO_USER").isEmpty()) {
+            // Only root can use the machines and their keys.
+            lines.add("sudo -s");
+        }
+        boolean onPath = Stream.of(session.variable("PATH").split(":", -1))
+                .anyMatch(place -> !place.isEmpty() && Files.isExecutable(Path.of(place, "panal")));
+        if (!onPath) {
+            // The launcher's path stays the same when the program is built again.
+            String launcher = session.variable("PANAL_LAUNCHER");
+            lines.add("export PATH=\"%s:$PATH\"".formatted(launcher.isEmpty() ? home : launcher));
+        }
+        if (!storage.toString().equals(DEFAULT_STORAGE)
+                && !storage.toString().equals(session.variable("MACHINE_STORAGE_PATH"))) {
+            lines.add("export MACHINE_STORAGE_PATH=" + storage);
+        }
+        return lines;
+    }
+
+    /// The directory that is removed with the lab.
+    Path directory() {
+        return storage.resolveSibling(storage.getFileName() + "-lab");
+    }
+}

@@ -1,0 +1,25 @@
+package io.panal.program.web;
+
+import io.panal.client.session.CommandFailure;
+import io.panal.web.play.PlaySession;
+import io.panal.web.play.Playground;
+import io.panal.web.play.SessionRecord;
+import java.io.IOException;
+
+/// Finds the session that a user names.
+final class SessionLookup {
+    private SessionLookup() {}
+
+    /// @param text a session's number, name or key
+    static PlaySession session(Playground playground, String text) throws CommandFailure, IOException {
+        for (PlaySession each : playground.all()) {
+            SessionRecord record = each.record();
+            if (text.equals(Integer.toString(record.number()))
+                    || text.equals(record.name())
+                    || text.equals(record.key())) {
+                return each;
+            }
+        }
+        throw CommandFailure.because("there is no session \"%s\": panal play ls lists all sessions".formatted(text));
+    }
+}

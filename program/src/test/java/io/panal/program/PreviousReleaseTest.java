@@ -1,0 +1,143 @@
+package io.panal.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// What a former release has written is read by this one.
+///
+/// Each release leaves its data here with `setup/record-release.sh`, which shows what the data contains. If a test
+/// fails, change the code: a release's data is never recorded again.
+class PreviousReleaseTest {
+    private static final Path RESOURCES = Path.of("src", "test", "resources");
+
+    /// The manager's network begins with both ends of a cable, and the worker takes one.
+    private static final String MANAGER = "ip link add cable type veth peer name end && ip link set cable up"
+            + " && ip address add 10.254.254.1/24 dev cable";
+
+    private static final String WORKER =
+            "%s ip link set end netns $$ && ip link set end up && ip address add 10.254.254.2/24 dev end";
+
+    @TempDir
+    private Path place;
+
+    static List<String> releases() throws IOException {
+        try (Stream<Path> files = Files.list(RESOURCES)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith("data-of-"))
+                    .map(name -> name.replaceAll("data-of-|\\.tar\\.xz", ""))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /// A field that is unknown is skipped when it is read, so a renamed one would be lost without a failure.
+    @ParameterizedTest(name = "of {0}")
+    @MethodSource("releases")
+    void everyStoredFieldKeepsItsNameAndType(String release) throws Exception {
+        extract(release, place, "forms.txt");
+        Set<String> lost = new TreeSet<>(Files.readAllLines(place.resolve("forms.txt")));
+        assertThat(lost).isNotEmpty();
+
+        lost.removeAll(StoredForms.all());
+        // It only said which worker may read the snapshots of release 0.1.0.
+        lost.removeIf(field -> field.contains("<Volume>.Backups.Disclosure"));
+
+        assertThat(lost).as("written by %s, and no longer read", release).isEmpty();
+    }
+
+    @ParameterizedTest(name = "of {0}")
+    @MethodSource("releases")
+    void aSwarmIsFoundAsItWasLeft(String release) throws Exception {
+        try (var manager = start(release, "manager", MANAGER)) {
+            await(manager, () -> ask(manager, "service ls"), "web");
+            try (var worker = start(release, "worker", WORKER.formatted(String.join(" ", manager.inItsNetwork())))) {
+                try {
+                    assertObjects(manager);
+                    assertContainers(worker);
+                    // The worker connects with its certificate, and starts a task with secret, config and volume.
+                    await(worker, () -> ask(manager, "service logs --raw web"), "hiddena=1start start");
+                    assertThat(ask(manager, "service update --detach --no-resolve-image --label-add a=b web"))
+                            .isEqualTo("web\n");
+                } finally {
+                    // As at a shutdown, it ends its containers.
+                    Files.createFile(place.resolve("worker/run/host-stopping"));
+                    worker.signal("TERM");
+                    var _ = worker.exitCode();
+                }
+            }
+        }
+    }
+
+    private static void assertObjects(DaemonProcess manager) {
+        assertThat(ask(manager, "service ls --format {{.Name}},{{.Mode}},{{.Ports}}"))
+                .contains("each,global", "once,replicated job", "web,replicated,*:8080->80/tcp");
+        assertThat(
+                        ask(
+                                manager,
+                                "service inspect web -f {{.Spec.Labels}}{{.Spec.TaskTemplate.ContainerSpec.Env}}{{.PreviousSpec.Name}}"))
+                .isEqualTo("map[team:blue][A=1]web\n");
+        assertThat(ask(manager, "network inspect inner -f {{.IPAM.Config}}")).contains("10.30.0.0/24");
+        assertThat(ask(manager, "node inspect self -f {{.Spec.Labels}}")).isEqualTo("map[rack:7]\n");
+        assertThat(ask(manager, "volume ls")).contains("pinned");
+    }
+
+    private static void assertContainers(DaemonProcess worker) throws Exception {
+        await(worker, () -> ask(worker, "version"), "Server");
+        assertThat(worker.get("/volumes/notes")).contains("\"team\":\"red\"");
+        assertThat(worker.get("/networks/own")).contains("\"team\":\"red\"", "10.31.0.0/24");
+        assertThat(worker.get("/containers/ended/json")).contains("\"ExitCode\":3", "\"Memory\":67108864");
+        assertThat(worker.send("POST", "/containers/ended/start", "")).startsWith("HTTP/1.1 204");
+        assertThat(worker.send("POST", "/containers/ended/wait", "")).contains("\"StatusCode\":3");
+        assertThat(worker.get("/containers/ended/logs?stdout=1"))
+                .contains("2 image written noted", "2 image written written noted noted");
+        await(worker, () -> worker.get("/containers/always/json"), "\"Running\":true");
+        assertThat(worker.get("/containers/always/json"))
+                .contains("\"IPAddress\":\"10.31.0.9\"", "\"HostPort\":\"8081\"");
+    }
+
+    private static String ask(DaemonProcess daemon, String words) {
+        return daemon.ask(daemon.socket(), words.split(" "));
+    }
+
+    private static void await(DaemonProcess daemon, Supplier<String> response, String part) throws Exception {
+        boolean _ = DaemonProcess.holds(() -> response.get().contains(part));
+        assertThat(response.get()).as(daemon.logged()).contains(part);
+    }
+
+    /// Containers' records name the daemon's directories, so these are mounted where they were.
+    private DaemonProcess start(String release, String role, String network) throws Exception {
+        extract(release, place, role);
+        String script = "%s && mount --bind %s /mnt && exec \"$@\"".formatted(network, place.resolve(role));
+        return new DaemonProcess(
+                place.resolve(role),
+                Map.of(),
+                List.of("sh", "-c", script, "sh"),
+                List.of("--data-root", "/mnt/data", "--exec-root", "/mnt/run"));
+    }
+
+    /// Creates the data root of a manager in `place/data`.
+    static void unpack(String release, Path place) throws IOException, InterruptedException {
+        extract(release, place, "--strip-components=1", "manager/data/swarm");
+    }
+
+    private static void extract(String release, Path into, String... what) throws IOException, InterruptedException {
+        Path archive = RESOURCES.resolve("data-of-%s.tar.xz".formatted(release));
+        List<String> words = new ArrayList<>(
+                List.of("tar", "--xattrs", "--xattrs-include=*", "-C", into.toString(), "-xJf", archive.toString()));
+        words.addAll(List.of(what));
+        assertThat(new ProcessBuilder(words).inheritIO().start().waitFor()).isZero();
+    }
+}

@@ -1,0 +1,271 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.cli.Cli;
+import io.panal.cli.command.Session.Streams;
+import io.panal.cli.machine.MachineCommand;
+import io.panal.machines.Machines;
+import io.panal.machines.model.MachineName;
+import io.panal.machines.model.MachineSite;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/// A storage of machines for tests, in a directory and a network of its own.
+///
+/// Our own commands run in this process, which saves each the start of a virtual machine. That they also run as a
+/// program is shown by the tests of the guide, of the lab and of the launcher.
+final class MachineFixture implements AutoCloseable {
+    private final Path launcher;
+    private final Path storage;
+    private final String network;
+    private final Path docker;
+    private final Map<String, String> addresses = new ConcurrentHashMap<>();
+
+    private MachineFixture(Path launcher, Path storage, String network, Path docker) {
+        this.launcher = launcher;
+        this.storage = storage;
+        this.network = network;
+        this.docker = docker;
+    }
+
+    static MachineFixture make() {
+        try {
+            Path storage = Scratch.directory("");
+            MachineLogs.watch(storage);
+            return new MachineFixture(Distribution.launcher(), storage, Scratch.network(), Commands.require("docker"));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    Path launcher() {
+        return launcher;
+    }
+
+    Path storage() {
+        return storage;
+    }
+
+    /// The prefix of the storage's kernel objects.
+    String key() {
+        return site().key();
+    }
+
+    private MachineSite site() {
+        return MachineSite.installed(storage, launcher.getParent());
+    }
+
+    /// This host's address in the machines' network.
+    String host() {
+        return network + "1";
+    }
+
+    /// The beginning of the machines' addresses, such as `192.168.160.`.
+    String network() {
+        return network;
+    }
+
+    String cidr() {
+        return host() + "/24";
+    }
+
+    /// Runs `panal machine ...`.
+    ProcessResult machine(String... words) {
+        Map<String, String> environment = Map.of(
+                "MACHINE_STORAGE_PATH",
+                storage.toString(),
+                "PANAL_HOME",
+                launcher.getParent().toString());
+        return here(
+                environment,
+                Stream.concat(Stream.of("machine"), Stream.of(words)).toList());
+    }
+
+    void create(String... names) {
+        List<String> words = new ArrayList<>(List.of("create", "--cidr", cidr()));
+        words.addAll(List.of(names));
+        machine(words.toArray(String[]::new)).must();
+    }
+
+    /// Creates machines with their own disks, so that `kill` loses all that they have not flushed.
+    void createWithDisks(List<String> names) {
+        create(Stream.concat(Stream.of("--disk-size=20g"), names.stream()).toArray(String[]::new));
+    }
+
+    /// Runs the docker client on a machine, with the settings of `panal machine env`.
+    ProcessResult docker(String machine, String... words) {
+        List<String> line = new ArrayList<>(List.of(docker.toString()));
+        line.addAll(List.of(words));
+        return Commands.run(surroundings(machine), line);
+    }
+
+    /// Runs `docker build` with the classic builder, also on a host that has buildx.
+    ProcessResult classicBuild(String machine, String... words) {
+        List<String> line = new ArrayList<>(List.of("env", "DOCKER_BUILDKIT=0", docker.toString(), "build"));
+        line.addAll(List.of(words));
+        return Commands.run(surroundings(machine), line);
+    }
+
+    /// Runs panal's own client in the same way. It asks the API from this process, so use it to wait for something.
+    ProcessResult panal(String machine, String... words) {
+        return here(surroundings(machine), List.of(words));
+    }
+
+    /// Runs a command in a machine as root.
+    ProcessResult inside(String machine, String script) {
+        return inside(machine, script, Commands.TIMEOUT);
+    }
+
+    ProcessResult inside(String machine, String script, Duration timeout) {
+        try {
+            List<String> line = new ArrayList<>(Machines.at(site()).entry(MachineName.of(machine), false, List.of()));
+            line.addAll(List.of("/bin/bash", "-c", script));
+            return Commands.run(Map.of(), line, timeout);
+        } catch (IOException failed) {
+            return new ProcessResult(script, 1, "", String.valueOf(failed.getMessage()));
+        }
+    }
+
+    /// Runs an operation while these machines have ten times the CPU weight of the other tests on this host.
+    ///
+    /// On a server, the daemon's nice value of -10 gives it that advantage. In a machine, the nice value counts
+    /// only inside the machine's cgroup.
+    void withCpuPriority(Runnable operation) throws IOException {
+        withCpuPriority("", operation);
+    }
+
+    /// Gives one machine that advantage over the others, as if they were on other hosts.
+    void withCpuPriority(String machine, Runnable operation) throws IOException {
+        Path shares = Path.of("/sys/fs/cgroup/cpu", key(), machine, "cpu.shares");
+        Path weight = Files.exists(shares) ? shares : Path.of("/sys/fs/cgroup", key(), machine, "cpu.weight");
+        String previous = Files.readString(weight).strip();
+        Files.writeString(weight, Long.toString(10 * Long.parseLong(previous)));
+        try {
+            operation.run();
+        } finally {
+            Files.writeString(weight, previous);
+        }
+    }
+
+    boolean isRunning(String machine) {
+        return machine("status", machine).must().equals("Running");
+    }
+
+    String address(String machine) {
+        return addresses.computeIfAbsent(machine, name -> machine("ip", name).must());
+    }
+
+    /// The id of the machine's first process on the host.
+    long process(String machine) {
+        try {
+            Path file =
+                    site().runDirectory().resolve("machines").resolve(machine).resolve("pid");
+            return Long.parseLong(Files.readString(file).strip());
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /// The machine's engine socket, as this host sees it.
+    Path socket(String machine) {
+        return Path.of("/proc/%d/root/run/panal/docker.sock".formatted(process(machine)));
+    }
+
+    /// How a client reaches a machine: through its socket while it is running, which saves TLS handshakes,
+    /// otherwise as `panal machine env` says.
+    Map<String, String> surroundings(String machine) {
+        String configuration = storage.resolve("no-docker-config").toString();
+        try {
+            Path socket = socket(machine);
+            if (Files.exists(socket)) {
+                return Map.of("DOCKER_HOST", "unix://" + socket, "DOCKER_CONFIG", configuration);
+            }
+        } catch (UncheckedIOException _) {
+            // The machine is not running.
+        }
+        return byNetwork(machine);
+    }
+
+    /// The variables that `panal machine env` sets.
+    Map<String, String> byNetwork(String machine) {
+        Path certificates = storage.resolve("machines").resolve(machine);
+        return Map.of(
+                "DOCKER_HOST", "tcp://%s:2376".formatted(address(machine)),
+                "DOCKER_TLS_VERIFY", "1",
+                "DOCKER_CERT_PATH", certificates.toString(),
+                "DOCKER_CONFIG", storage.resolve("no-docker-config").toString());
+    }
+
+    static ProcessResult here(Map<String, String> environment, List<String> words) {
+        var out = new ByteArrayOutputStream();
+        var err = new ByteArrayOutputStream();
+        var streams = new Streams(
+                InputStream.nullInputStream(),
+                new PrintStream(out, false, StandardCharsets.UTF_8),
+                new PrintStream(err, false, StandardCharsets.UTF_8),
+                false);
+        int status = new Cli(List.of(MachineCommand.command())).run(words, environment, streams);
+        return new ProcessResult(
+                "panal " + String.join(" ", words),
+                status,
+                out.toString(StandardCharsets.UTF_8),
+                err.toString(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void close() {
+        String names = machine("ls", "-q").out().strip();
+        if (!names.isEmpty()) {
+            List<String> words = new ArrayList<>(List.of("rm", "-f", "-y"));
+            words.addAll(names.lines().map(String::strip).toList());
+            machine(words.toArray(String[]::new)).must();
+        }
+        try (Stream<Path> left = Files.exists(storage) ? Files.walk(storage) : Stream.empty()) {
+            for (Path path : left.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /// Waits until a volume's standby has all that was written before this call.
+    void awaitStandby(String manager, String volume) {
+        Instant now = Instant.now();
+        Eventually.asserted(() -> {
+            String at = panal(manager, "volume", "inspect", "-f", "{{.Standby.CopiedAt}}", volume)
+                    .out()
+                    .strip();
+            assertThat(at).endsWith("Z");
+            assertThat(Instant.parse(at)).isAfter(now);
+        });
+    }
+
+    /// Returns a daemon's metric, by its name without `panal_`.
+    double readMetric(String machine, String name) {
+        String text = Commands.run(
+                        Map.of(),
+                        List.of("curl", "-s", "--unix-socket", socket(machine).toString(), "http://x/metrics"))
+                .must();
+        return text.lines()
+                .filter(line -> line.startsWith("panal_" + name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.split(" ", 2)[1]))
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,119 @@
+package io.panal.proxy.certificates;
+
+import io.panal.consensus.identity.Credentials;
+import io.panal.core.model.Certificate;
+import io.panal.core.model.Route;
+import io.panal.core.route.CertificatePlan;
+import io.panal.core.text.Printable;
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAKey;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.GeneralName;
+
+/// Converts keys and certificates to the texts that the state has.
+final class CertificateChains {
+    /// A command to HAProxy must fit into its buffer of 16 KB.
+    private static final int PEM_CHARACTERS_MAX = 14_000;
+
+    private static final int RSA_BITS_MIN = 2048;
+
+    private CertificateChains() {}
+
+    static String text(KeyPair keys) {
+        return Pem.text("PUBLIC KEY", keys.getPublic().getEncoded()) + Pem.text(keys.getPrivate());
+    }
+
+    /// Reads the result of [#text].
+    static KeyPair keys(String text) throws IOException {
+        PrivateKey key = Pem.key(text);
+        try {
+            var encoded = new X509EncodedKeySpec(Pem.blocks(text, "PUBLIC KEY").getFirst());
+            return new KeyPair(KeyFactory.getInstance(key.getAlgorithm()).generatePublic(encoded), key);
+        } catch (GeneralSecurityException damaged) {
+            throw new IOException("a stored key is damaged", damaged);
+        }
+    }
+
+    /// Checks that a client could use a chain for a host, whatever its dates and its authority.
+    ///
+    /// @param chain begins with the host's certificate
+    /// @throws IOException with the reason for the user
+    static Certificate.Issued issued(String source, String host, List<X509Certificate> chain, PrivateKey key)
+            throws IOException {
+        if (chain.isEmpty()) {
+            throw new IOException("it has no certificate in PEM; " + UserCertificates.BOTH);
+        }
+        X509Certificate leaf = chain.getFirst();
+        if (!(key instanceof ECKey
+                || (key instanceof RSAKey rsa && rsa.getModulus().bitLength() >= RSA_BITS_MIN))) {
+            throw new IOException(
+                    "browsers need an ECDSA key, or an RSA key of %d bits or more".formatted(RSA_BITS_MIN));
+        }
+        if (!new Credentials(key, chain, List.of()).keyFits()) {
+            throw new IOException("the key does not belong to the first certificate");
+        }
+        List<String> names = names(leaf);
+        if (names.isEmpty()) {
+            throw new IOException("the certificate has no subjectAltName, which clients require: it needs DNS:" + host);
+        }
+        if (!host.equals(Route.DEFAULT_CERTIFICATE_HOST)
+                && !names.contains(host)
+                && !names.contains(host.replaceFirst("^[^.]+", "*"))) {
+            throw new IOException("the certificate is for %s, not for %s"
+                    .formatted(Printable.line(String.join(", ", names), 200), host));
+        }
+        String pem = Pem.text(chain) + Pem.text(key);
+        if (pem.length() > PEM_CHARACTERS_MAX) {
+            throw new IOException("certificates and key have more than %d characters: leave the root out"
+                    .formatted(PEM_CHARACTERS_MAX));
+        }
+        return new Certificate.Issued(
+                source, pem, issuerOf(leaf), leaf.getNotAfter().toInstant(), Certificate.Renewal.NEVER);
+    }
+
+    /// Browsers read only the alternative names, and a certificate's subject may be empty.
+    private static List<String> names(X509Certificate certificate) throws IOException {
+        try {
+            return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                    .flatMap(Collection::stream)
+                    .filter(name -> name.getFirst().equals(GeneralName.dNSName))
+                    .map(name -> String.valueOf(name.get(1)).toLowerCase(Locale.ROOT))
+                    .toList();
+        } catch (CertificateParsingException damaged) {
+            throw new IOException("the certificate's names cannot be read", damaged);
+        }
+    }
+
+    private static String issuerOf(X509Certificate certificate) {
+        var name = X500Name.getInstance(certificate.getIssuerX500Principal().getEncoded());
+        return Stream.of(BCStyle.O, BCStyle.CN)
+                .flatMap(part -> Stream.of(name.getRDNs(part)))
+                .map(part -> Printable.line(part.getFirst().getValue().toString(), 60))
+                .findFirst()
+                .orElse("unnamed");
+    }
+
+    /// Two thirds into the validity, for an authority that does not say when.
+    static Certificate.Renewal usualRenewal(X509Certificate certificate) {
+        Instant at = CertificatePlan.usualRenewal(
+                certificate.getNotBefore().toInstant(),
+                certificate.getNotAfter().toInstant());
+        return new Certificate.Renewal(Optional.of(at), Optional.empty());
+    }
+}

@@ -1,0 +1,124 @@
+package io.panal.proxy.certificates;
+
+import io.panal.core.model.AddressReport;
+import io.panal.core.model.Certificate;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
+import io.panal.kernel.time.Deadline;
+import io.panal.network.plan.Cidr;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+
+/// Fetches a test token through a host name, as the authority will. A failure here costs none of its few attempts.
+record Http01Precheck(String host, View view) {
+    private static final int TIMEOUT_MILLIS = 3000;
+    private static final int RESPONSE_BYTES_MAX = 4096;
+
+    /// With a swarm's first route, HAProxy is still starting.
+    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(8);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(3);
+    private static final int NODES_ASKED_MAX = 32;
+
+    private enum Reply {
+        RIGHT,
+        WRONG,
+        NONE
+    }
+
+    /// One address of the name must answer, and none may belong to another server. A silent one may be a dead
+    /// node, which must not keep the others from their certificate.
+    ///
+    /// @throws IOException with the reason for the user
+    void require() throws IOException, InterruptedException {
+        List<InetAddress> addresses;
+        try {
+            addresses = List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException unknown) {
+            throw new IOException(
+                    "%s does not resolve: give it a DNS record with the address of a node".formatted(host), unknown);
+        }
+        Map<Reply, InetAddress> replies = new EnumMap<>(Reply.class);
+        Deadline end = Deadline.after(NODE_TIMEOUT);
+        for (InetAddress address : addresses) {
+            boolean isNode = node(address).filter(node -> !node.isDown()).isPresent();
+            replies.putIfAbsent(
+                    await(address, Certificate.Order.TEST_TOKEN, isNode ? end : Deadline.after(Duration.ZERO)),
+                    address);
+        }
+        if (replies.containsKey(Reply.WRONG) || !replies.containsKey(Reply.RIGHT)) {
+            InetAddress address = replies.getOrDefault(Reply.WRONG, addresses.getFirst());
+            String shown = Cidr.shown(address);
+            throw new IOException(node(address)
+                    .map(node -> "%s points to node %s (%s), but Panal does not respond on its port 80: run panal doctor"
+                            .formatted(host, node.hostname(), shown))
+                    .orElse("%s points to %s, which is no node".formatted(host, shown)));
+        }
+    }
+
+    private Optional<Node> node(InetAddress address) {
+        return view.nodes().all().stream()
+                .filter(node -> node.senderAddresses().contains(Cidr.shown(address))
+                        || node.senderAddresses().contains(address.getHostAddress())
+                        || (!node.isDown()
+                                && node.addressReport()
+                                        .stateOf(Cidr.shown(address))
+                                        .flatMap(AddressReport.State::heldSince)
+                                        .isPresent()))
+                .findFirst();
+    }
+
+    /// Gives the nodes a moment to get a token with their orders. They get them together, so a few speak for all.
+    void awaitNodes(String token) throws InterruptedException {
+        Deadline end = Deadline.after(PROPAGATION_TIMEOUT);
+        List<Callable<Reply>> questions = view.nodes().all().stream()
+                .filter(node -> !node.isDown())
+                .limit(NODES_ASKED_MAX)
+                .<Callable<Reply>>map(
+                        node -> () -> await(InetAddress.ofLiteral(node.status().addr()), token, end))
+                .toList();
+        try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            var _ = scope.invokeAll(questions);
+        }
+    }
+
+    private Reply await(InetAddress address, String token, Deadline end) throws InterruptedException {
+        Reply reply = ask(address, token);
+        while (reply != Reply.RIGHT && !end.isOver()) {
+            Thread.sleep(POLL_INTERVAL);
+            reply = ask(address, token);
+        }
+        return reply;
+    }
+
+    private Reply ask(InetAddress address, String token) {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address, 80), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream()
+                    .write("GET /.well-known/acme-challenge/%s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
+                            .formatted(token, host)
+                            .getBytes(StandardCharsets.US_ASCII));
+            String response =
+                    new String(socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.ISO_8859_1);
+            return response.contains(token + "." + view.issuer().orElseThrow().thumbprint())
+                    ? Reply.RIGHT
+                    : Reply.WRONG;
+        } catch (IOException _) {
+            return Reply.NONE;
+        }
+    }
+}

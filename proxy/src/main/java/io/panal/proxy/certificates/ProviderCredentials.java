@@ -1,0 +1,74 @@
+package io.panal.proxy.certificates;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Secret;
+import io.panal.core.store.View;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+public final class ProviderCredentials {
+    private final String secret;
+    private final Map<String, String> values = new TreeMap<>();
+
+    ProviderCredentials(String secret, String text) {
+        this.secret = secret;
+        text.lines()
+                .map(line -> line.split("=", 2))
+                .filter(parts -> parts.length == 2 && !parts[0].startsWith("#"))
+                .forEach(parts -> values.put(parts[0].strip(), parts[1].strip()));
+    }
+
+    static ProviderCredentials of(String name, View view) throws IOException {
+        Secret secret = view.secretNamed(name).orElseThrow(() -> new IOException("secret not found: " + name));
+        return new ProviderCredentials(
+                name, new String(Base64.getDecoder().decode(secret.spec().data()), UTF_8));
+    }
+
+    /// Why the swarm may not have the secrets that its new settings name. Asks no server.
+    public static Optional<Response> refusal(Command command, View view) {
+        try {
+            if (command instanceof Command.UpdateCluster update) {
+                var settings = new HttpsSettings(update.spec().labels());
+                var _ = AcmeClient.ExternalAccountBinding.of(settings, view);
+                for (String name : settings.dnsSecrets().values()) {
+                    var _ = DnsProvider.of(of(name, view));
+                }
+            }
+            return Optional.empty();
+        } catch (IOException wrong) {
+            return Optional.of(new Response.Refused(String.valueOf(wrong.getMessage())));
+        }
+    }
+
+    Optional<String> find(String key) {
+        return Optional.ofNullable(values.get(key));
+    }
+
+    /// @param meaning completes "needs a line KEY=... with"
+    /// @throws IOException whose message repeats nothing of the secret
+    String require(String key, String pattern, String meaning) throws IOException {
+        return find(key)
+                .filter(value -> value.matches(pattern))
+                .orElseThrow(() -> wrong("needs a line %s=... with %s".formatted(key, meaning)));
+    }
+
+    /// An unresolved `HOST[:PORT]` of a name server.
+    InetSocketAddress server(String key) throws IOException {
+        URI address = URI.create(
+                "dns://" + require(key, "([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+])(:[0-9]{1,5})?", "HOST or HOST:PORT"));
+        return InetSocketAddress.createUnresolved(address.getHost(), address.getPort() < 0 ? 53 : address.getPort());
+    }
+
+    IOException wrong(String reason) {
+        return new IOException("secret %s %s".formatted(secret, reason));
+    }
+}

@@ -1,0 +1,62 @@
+package io.panal.proxy.certificates;
+
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.Certificate;
+import io.panal.core.model.Route;
+import io.panal.core.model.Secret;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.route.CertificateSource;
+import io.panal.core.route.Routes;
+import io.panal.core.store.View;
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/// Certificates that users bring in a secret: the chain and its key, in PEM.
+public final class UserCertificates {
+    static final String BOTH =
+            "it needs the chain and the key: cat fullchain.pem key.pem | docker secret create NAME -";
+
+    private UserCertificates() {}
+
+    /// Why a service may not have the certificate that its label names. Core cannot read certificates, so the manager
+    /// that receives the command calls this; secrets never change.
+    public static Optional<Response> refusal(Command command, View view) {
+        Optional<ServiceSpec> spec = switch (command) {
+            case Command.CreateService create -> Optional.of(create.spec());
+            case Command.UpdateService update when !update.rollback() -> Optional.of(update.spec());
+            default -> Optional.empty();
+        };
+        Optional<Secret> secret =
+                spec.flatMap(service -> Routes.secretOf(service, view)).flatMap(view::secretNamed);
+        try {
+            for (String host : secret.isEmpty()
+                    ? List.<String>of()
+                    : spec.orElseThrow().routeClaim().routes().stream()
+                            .map(Route::certificateHost)
+                            .distinct()
+                            .toList()) {
+                var _ = read(secret.get(), host);
+            }
+            return Optional.empty();
+        } catch (IOException wrong) {
+            return Optional.of(new Response.Refused(String.valueOf(wrong.getMessage())));
+        }
+    }
+
+    static Certificate.Issued read(Secret secret, String host) throws IOException {
+        try {
+            String text = new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.ISO_8859_1);
+            if (!text.contains("PRIVATE KEY")) {
+                throw new IOException("it has no key in PEM; " + BOTH);
+            }
+            return CertificateChains.issued(new CertificateSource.UserSupplied(secret).key(), host, Pem.certificates(text), Pem.key(text));
+        } catch (IOException | IllegalArgumentException wrong) {
+            throw new IOException("secret %s: %s".formatted(secret.spec().name(), wrong.getMessage()), wrong);
+        }
+    }
+}

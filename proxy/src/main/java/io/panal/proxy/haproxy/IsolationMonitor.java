@@ -1,0 +1,101 @@
+package io.panal.proxy.haproxy;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.panal.core.agent.Downward.Surroundings;
+import io.panal.core.codec.Codec;
+import io.panal.core.health.PartitionCheck;
+import io.panal.core.health.PartitionCheck.Neighbour;
+import io.panal.core.member.Candidacy;
+import io.panal.core.member.NodeFacts.Session;
+import io.panal.network.dataplane.PeerProbes;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+
+/// Makes the readiness probe fail while this node is [cut off][PartitionCheck]. Only one thread may use it.
+final class IsolationMonitor {
+    private static final System.Logger LOG = System.getLogger(IsolationMonitor.class.getName());
+
+    /// HAProxy outlives its daemon, which may be the leader. This ends before other nodes' sessions count as lost.
+    private static final Duration LEADER_LEASE = Duration.ofSeconds(6);
+
+    private static final int TIMEOUT_MILLIS = 900;
+    private static final String QUESTION = "GET / HTTP/1.1\r\nHost: panal-leader\r\nConnection: close\r\n\r\n";
+    private static final String HAS_LEADER = "HTTP/1.1 204";
+
+    private final HaproxyFiles files;
+    private Surroundings saved = Surroundings.NONE;
+    private boolean wasCutOff;
+
+    IsolationMonitor(HaproxyFiles files) {
+        this.files = files;
+    }
+
+    /// Takes two seconds if the session is lost and a neighbour is silent.
+    void look(Session session, Surroundings around, boolean hasGuards) throws IOException {
+        // A daemon that starts while it is cut off learns no neighbours.
+        if (!around.equals(Surroundings.NONE) && !(around.equals(saved) && Files.exists(files.neighbours()))) {
+            Files.write(files.neighbours(), Codec.BINARY.write(around));
+            saved = around;
+        }
+        if (session == Session.SEEKING) {
+            return;
+        }
+        boolean isCutOff = session != Session.OPEN && PartitionCheck.isCutOff(askNeighbours(), hasGuards);
+        new HaproxySocket(files)
+                .tellContact(isCutOff, session == Session.OPEN ? Instant.now().plus(LEADER_LEASE) : Instant.EPOCH);
+        if (isCutOff != wasCutOff) {
+            LOG.log(
+                    INFO,
+                    isCutOff
+                            ? "the readiness probe fails, because this node is cut off"
+                            : "the readiness probe passes again");
+        }
+        wasCutOff = isCutOff;
+    }
+
+    private List<Neighbour> askNeighbours() {
+        List<Neighbour> responses = new CopyOnWriteArrayList<>();
+        try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Surroundings.Peer peer : neighbours()) {
+                scope.execute(() -> responses.add(ask(peer)));
+            }
+        }
+        return responses;
+    }
+
+    private List<Surroundings.Peer> neighbours() {
+        try {
+            return Codec.BINARY
+                    .read(Files.readAllBytes(files.neighbours()), Surroundings.class)
+                    .peers();
+        } catch (IOException | Codec.Malformed _) {
+            return List.of();
+        }
+    }
+
+    private static Neighbour ask(Surroundings.Peer peer) {
+        try (var socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(InetAddress.ofLiteral(peer.address()), 80), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream().write(QUESTION.getBytes(US_ASCII));
+            String response = new String(socket.getInputStream().readNBytes(HAS_LEADER.length()), US_ASCII);
+            return response.equals(HAS_LEADER) ? Neighbour.HAS_LEADER : Neighbour.ALIVE;
+        } catch (IOException | IllegalArgumentException _) {
+            // A firewall may open port 80 only to the load balancer.
+            return PeerProbes.knock(peer.address(), peer.port()) == Candidacy.ProbeResult.SILENT
+                    ? Neighbour.SILENT
+                    : Neighbour.ALIVE;
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.panal.proxy.haproxy;
+
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Remedy;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteRule;
+import io.panal.kernel.netlink.TcpSockets;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.time.Deadline;
+import io.panal.network.dataplane.Dataplane;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds this node's ready tasks that do not listen on their routed or published ports. Thread-safe.
+///
+/// Without a health check such a task counts as ready, so only its clients would notice a wrong port in the label.
+final class TaskPortChecker {
+    private static final int RESPONSE_MILLIS = 200;
+    private static final int PORTS_SHOWN_MAX = 5;
+
+    /// The daemon's relay for IPv6 clients listens in each task too, on one of the highest ports.
+    private static final int LAST_PORT_SHOWN = 65_000;
+
+    private static final Duration START_GRACE = Duration.ofSeconds(29);
+
+    private final Dataplane dataplane;
+
+    /// A dashboard asks every few seconds, so a task that has listened once is not looked at again.
+    private Set<TaskPort> listening = Set.of();
+
+    /// By task with published ports: when it must listen; empty once it has.
+    private Map<String, Optional<Deadline>> published = Map.of();
+
+    private record TaskPort(String task, int port) {}
+
+    TaskPortChecker(Dataplane dataplane) {
+        this.dataplane = dataplane;
+    }
+
+    /// @return by the name of a route, a sentence about one of its tasks
+    synchronized Map<String, String> closed(NetworkOrders orders) {
+        Map<String, String> closed = new TreeMap<>();
+        Map<TaskPort, Optional<String>> reasons = new HashMap<>();
+        List<NetworkOrders.BalancedService> services = Sites.routed(orders);
+        for (NetworkOrders.BalancedService service : services) {
+            for (NetworkOrders.Backend task : service.backends()) {
+                if (dataplane.attached(id(task)).isEmpty()) {
+                    continue;
+                }
+                IntFunction<Optional<String>> reason = port -> reasons.computeIfAbsent(
+                        new TaskPort(id(task), port),
+                        taskPort -> listening.contains(taskPort) ? Optional.empty() : reason(task, port, "label's"));
+                for (Route route : service.routes()) {
+                    reason.apply(task.port(route)).ifPresent(text -> closed.putIfAbsent(route.name(), text));
+                }
+                for (int port : service.authPorts()) {
+                    reason.apply(port)
+                            .ifPresent(text -> asking(services, service.name(), port)
+                                    .forEach(route -> closed.putIfAbsent(route.name(), text)));
+                }
+            }
+        }
+        reasons.values().removeIf(Optional::isPresent);
+        listening = reasons.keySet();
+        return closed;
+    }
+
+    /// Many services publish a port that they do not use, so a task counts only if all of them refuse.
+    synchronized List<Condition> closedPublished(NetworkOrders orders) {
+        Map<String, Condition> found = new TreeMap<>();
+        Map<String, Optional<Deadline>> next = new HashMap<>();
+        for (NetworkOrders.Overlay overlay : orders.overlays()) {
+            for (NetworkOrders.BalancedService service :
+                    overlay.ingress() ? overlay.services() : List.<NetworkOrders.BalancedService>of()) {
+                closedPublished(service, next)
+                        .ifPresent(cause -> found.put(
+                                service.name(),
+                                Condition.warning(Condition.Kind.SERVICES, cause, Remedy.CORRECT_TARGET.text())
+                                        .aboutService(service.name(), "port")));
+            }
+        }
+        published = next;
+        return List.copyOf(found.values());
+    }
+
+    private Optional<String> closedPublished(NetworkOrders.BalancedService service, Map<String, Optional<Deadline>> next) {
+        Optional<String> cause = Optional.empty();
+        if (service.ports().isEmpty()
+                || service.ports().stream().anyMatch(port -> port.protocol() != PortConfig.Protocol.TCP)) {
+            return cause;
+        }
+        for (NetworkOrders.Backend task : service.backends()) {
+            if (task.lacksPorts() || dataplane.attached(id(task)).isEmpty()) {
+                continue;
+            }
+            Optional<Deadline> due = published.getOrDefault(task.name(), Optional.of(Deadline.after(START_GRACE)));
+            if (cause.isEmpty() && due.filter(Deadline::isOver).isPresent()) {
+                cause = refusal(task, service.ports());
+                due = cause.isEmpty() ? Optional.empty() : due;
+            }
+            next.put(task.name(), due);
+        }
+        return cause;
+    }
+
+    /// A range of ports is not tried, because that would take long.
+    private Optional<String> refusal(NetworkOrders.Backend task, List<PortConfig> ports) {
+        return ports.size() <= PORTS_SHOWN_MAX
+                        && ports.stream()
+                                .skip(1)
+                                .allMatch(port -> reason(task, port.targetPort(), "target")
+                                        .isPresent())
+                ? reason(task, ports.getFirst().targetPort(), "target")
+                : Optional.empty();
+    }
+
+    private static Stream<Route> asking(List<NetworkOrders.BalancedService> all, String service, int port) {
+        return all.stream()
+                .flatMap(balanced -> balanced.routes().stream())
+                .filter(route -> route.rules().stream()
+                        .anyMatch(rule -> rule instanceof RouteRule.ForwardAuth auth
+                                && auth.service().equals(service)
+                                && auth.port() == port));
+    }
+
+    private static String id(NetworkOrders.Backend task) {
+        return task.name().substring(task.name().lastIndexOf('.') + 1);
+    }
+
+    private Optional<String> reason(NetworkOrders.Backend task, int port, String role) {
+        try (TcpSockets sockets = TcpSockets.open(new NetworkNamespace(dataplane.namespace(id(task))))) {
+            Set<Integer> ports = sockets.listeningPorts();
+            if (ports.contains(port) || !refuses(task.ip(), port)) {
+                return Optional.empty();
+            }
+            String name = task.name().substring(0, task.name().lastIndexOf('.'));
+            String shown = ports.stream()
+                    .filter(number -> number <= LAST_PORT_SHOWN)
+                    .sorted()
+                    .limit(PORTS_SHOWN_MAX)
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(","));
+            return Optional.of(
+                    shown.isEmpty()
+                            ? "task %s does not listen on port %d yet, or only on 127.0.0.1".formatted(name, port)
+                            : "task %s listens on %s, not on the %s port %d".formatted(name, shown, role, port));
+        } catch (IOException _) {
+            // The task has just ended.
+            return Optional.empty();
+        }
+    }
+
+    /// A task may get a port's connections without a socket on it, by its own rules of nf_tables.
+    private static boolean refuses(String address, int port) throws IOException {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address, port), RESPONSE_MILLIS);
+            return false;
+        } catch (ConnectException _) {
+            return true;
+        }
+    }
+}

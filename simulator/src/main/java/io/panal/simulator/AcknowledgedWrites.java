@@ -1,0 +1,78 @@
+package io.panal.simulator;
+
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.core.store.View;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// All changes that users were told are done.
+final class AcknowledgedWrites {
+    private final TreeSet<Id<Service>> created = new TreeSet<>();
+    private final Map<Id<Service>, Long> updatedFrom = new TreeMap<>();
+    private final TreeSet<Id<Service>> asked = new TreeSet<>();
+    private final TreeSet<Id<Service>> removed = new TreeSet<>();
+    private long newest;
+
+    /// A removal may be done even if nobody was told.
+    void asked(Command command, View view) {
+        if (command instanceof Command.RollBackStack back) {
+            view.servicesOfStack(back.stack()).forEach(service -> asked.add(service.id()));
+        }
+        if (command instanceof Command.RemoveService(Id<Service> id, var _)) {
+            asked.add(id);
+        }
+    }
+
+    /// @param view the newest committed state
+    /// @throws InvariantViolation if the state is older than the answer
+    void add(Command command, Response response, View view) {
+        if (!(response instanceof Response.Done done)) {
+            return;
+        }
+        if (view.version() < done.version()) {
+            throw new InvariantViolation("every acknowledged write is in the log: %s is missing".formatted(command));
+        }
+        newest = Math.max(newest, done.version());
+        if (command instanceof Command.CreateService create) {
+            created.add(create.id());
+        } else if (command instanceof Command.UpdateService update) {
+            updatedFrom.merge(update.id(), update.version(), Math::max);
+        } else if (command instanceof Command.RemoveService(Id<Service> id, var _)) {
+            removed.add(id);
+        }
+        check(view);
+    }
+
+    /// The version of the newest state that was mentioned in an answer.
+    long newest() {
+        return newest;
+    }
+
+    void check(View view) {
+        for (Id<Service> id : created) {
+            if (!asked.contains(id) && view.services().find(id).isEmpty()) {
+                throw new InvariantViolation("no acknowledged write is lost: service %s is missing".formatted(id));
+            }
+        }
+        updatedFrom.forEach((id, version) -> {
+            boolean isAsItWas = view.services()
+                    .find(id)
+                    .filter(service -> service.meta().version().index() <= version)
+                    .isPresent();
+            if (isAsItWas) {
+                throw new InvariantViolation(
+                        "no acknowledged write is lost: service %s has its old spec".formatted(id));
+            }
+        });
+        for (Id<Service> id : removed) {
+            if (view.services().find(id).isPresent()) {
+                throw new InvariantViolation(
+                        "no acknowledged write is lost: service %s exists again after its removal".formatted(id));
+            }
+        }
+    }
+}

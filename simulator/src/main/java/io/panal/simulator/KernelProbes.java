@@ -1,0 +1,65 @@
+package io.panal.simulator;
+
+import io.panal.core.manager.ManagerEvent;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The kernels of all hosts with a connection to one manager. Every second the manager asks them, and they answer
+/// while they have power and a network, whatever their daemon does.
+final class KernelProbes {
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration QUIET_PERIOD = Duration.ofMillis(2_500);
+    /// After this silence the manager closes the connection.
+    private static final Duration CLOSE_AFTER = Duration.ofSeconds(15);
+
+    private final SimulatedSwarm swarm;
+    private final SimulatedManagerRole manager;
+    private final Map<Id<Node>, Instant> answered = new TreeMap<>();
+
+    KernelProbes(SimulatedSwarm swarm, SimulatedManagerRole manager) {
+        this.swarm = swarm;
+        this.manager = manager;
+    }
+
+    void ask() {
+        Instant now = swarm.world().now();
+        swarm.machines().stream()
+                .filter(machine -> !machine.equals(manager.machine()))
+                .forEach(machine -> ask(machine, now));
+        answered.values().removeIf(at -> at.plus(CLOSE_AFTER).isBefore(now));
+        if (manager.isLeading()
+                && answered.values().stream()
+                        .anyMatch(at -> !at.plus(QUIET_PERIOD).isAfter(now))) {
+            Map<Id<Node>, Duration> ago = new TreeMap<>();
+            answered.forEach((node, at) -> ago.put(node, Duration.between(at, now)));
+            manager.hear(new ManagerEvent.KernelsAnswered(ago));
+        }
+        swarm.world().after(PAUSE, this::ask);
+    }
+
+    private void ask(SimulatedMachine machine, Instant now) {
+        if (!manager.machine().isUp()) {
+            answered.clear();
+        } else if (swarm.network().carries(manager.machine(), machine)) {
+            if (isConnected(machine)) {
+                answered.put(machine.id(), now);
+            } else {
+                // The daemon has ended or uses another manager; its kernel has closed the connection.
+                answered.remove(machine.id());
+            }
+        }
+    }
+
+    private boolean isConnected(SimulatedMachine machine) {
+        boolean isManager = swarm.managerOn(machine).isPresent();
+        boolean hasSession = swarm.agentOn(machine)
+                .link()
+                .filter(link -> link.manager().equals(manager))
+                .isPresent();
+        return machine.isUp() && (isManager || hasSession);
+    }
+}

@@ -1,0 +1,184 @@
+package io.panal.simulator;
+
+import io.panal.core.manager.ManagerEffect;
+import io.panal.core.member.MemberId;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
+import io.panal.core.store.Batch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/// A log of which each manager has its own copy. Leaders are elected by votes, and the classes around the real log
+/// run here too.
+final class RaftGroup extends SimulatedLog {
+    private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
+
+    private final World world;
+    private final SimulatedNetwork network;
+    private final Map<Id<Node>, Replica> replicas = new TreeMap<>();
+    private int lives;
+    private int namedAt;
+    private List<MemberId> committedMembers = List.of();
+
+    RaftGroup(World world, SimulatedNetwork network) {
+        this.world = world;
+        this.network = network;
+    }
+
+    World world() {
+        return world;
+    }
+
+    SimulatedNetwork network() {
+        return network;
+    }
+
+    Optional<Replica> of(Id<Node> node) {
+        return Optional.ofNullable(replicas.get(node));
+    }
+
+    private Replica of(SimulatedManagerRole manager) {
+        return of(manager.machine().id())
+                .orElseThrow(() -> new IllegalStateException("no manager: " + manager.machine()));
+    }
+
+    @Override
+    void start() {
+        // Each replica has its own clock.
+    }
+
+    @Override
+    void calm(boolean isSo) {
+        // Only hosts and network cause delays.
+    }
+
+    /// Of several leaders, the one with the newest term; the others do not know of it yet.
+    @Override
+    Optional<SimulatedManagerRole> leader() {
+        return replicas.values().stream()
+                .filter(Replica::isReady)
+                .max((one, other) -> Long.compare(one.term(), other.term()))
+                .map(Replica::manager);
+    }
+
+    @Override
+    Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole asked) {
+        return asked.isLeading()
+                ? Optional.of(asked)
+                : of(asked.machine().id())
+                        .flatMap(Replica::leader)
+                        .flatMap(this::of)
+                        .map(Replica::manager);
+    }
+
+    @Override
+    void transfer() {
+        leader().ifPresent(manager -> of(manager).leaderState().handOver(_ -> true));
+    }
+
+    @Override
+    NavigableSet<Id<Node>> members() {
+        NavigableSet<Id<Node>> members = new TreeSet<>();
+        leader().map(this::of)
+                .or(() -> replicas.values().stream()
+                        .max((one, other) -> Integer.compare(
+                                one.copy().length(), other.copy().length())))
+                .ifPresent(replica -> replica.members().forEach(member -> members.add(member.node())));
+        return members;
+    }
+
+    /// Creates a closed copy under a new name. The first one begins alone; a leader adds the others.
+    Replica create(SimulatedManagerRole manager) {
+        lives++;
+        MemberId id = new MemberId(manager.machine().id(), Integer.toString(lives));
+        Replica created = new Replica(this, manager, id, lives == 1 ? List.of(id) : List.of());
+        replicas.put(id.node(), created);
+        return created;
+    }
+
+    /// A member has applied an entry that names the members.
+    void committed(int length, RaftEntry.Content.Members named) {
+        if (length > namedAt) {
+            namedAt = length;
+            committedMembers = named.all();
+        }
+    }
+
+    List<MemberId> committedMembers() {
+        return committedMembers;
+    }
+
+    /// @throws InvariantViolation if the others still need this copy
+    void erase(Replica replica) {
+        if (committedMembers.contains(replica.id())) {
+            throw new InvariantViolation("no log with a vote is erased: %s; the log is %s".formatted(replica, this));
+        }
+        drop(replica);
+    }
+
+    /// Takes a copy out of use, also a damaged one that still has a vote.
+    void drop(Replica replica) {
+        replicas.values().remove(replica);
+        int length = replica.copy().committed();
+        if (replicas.values().stream()
+                .map(Replica::copy)
+                .noneMatch(other -> other.length() >= length
+                        && other.termOf(length) == replica.copy().termOf(length))) {
+            throw new InvariantViolation("no acknowledged entry loses its last copy: " + replica);
+        }
+    }
+
+    @Override
+    Voters voters(SimulatedManagerRole leader) {
+        return of(leader).leaderState().voters();
+    }
+
+    @Override
+    void change(SimulatedManagerRole leader, ManagerEffect.OfMembers order) {
+        of(leader).later(SHORTEST_DELAY, () -> of(leader).leaderState().change(order));
+    }
+
+    @Override
+    void propose(SimulatedManagerRole by, long inTerm, long number, Batch changes) {
+        of(by.machine().id()).ifPresent(replica -> replica.leaderState().propose(inTerm, number, changes));
+    }
+
+    @Override
+    void confirm(SimulatedManagerRole leader, Consumer<Boolean> answered) {
+        of(leader.machine().id())
+                .ifPresentOrElse(replica -> replica.leaderState().confirm(answered), () -> answered.accept(false));
+    }
+
+    /// The others notice that its connections end.
+    void close(SimulatedManagerRole manager) {
+        of(manager.machine().id()).ifPresent(Replica::die);
+        for (Replica other : replicas.values()) {
+            if (network.carries(manager.machine(), other.manager().machine())) {
+                world.after(
+                        network.delay(),
+                        () -> other.standing().streamEnded(manager.machine().id()));
+            }
+        }
+    }
+
+    @Override
+    List<String> open() {
+        return replicas.values().stream()
+                .filter(replica -> replica.members().contains(replica.id())
+                        && !replica.sealing().isSettled())
+                .map("old data keys can still open something: %s"::formatted)
+                .toList();
+    }
+
+    @Override
+    public String toString() {
+        return replicas.values().toString();
+    }
+}

@@ -1,0 +1,147 @@
+package io.panal.simulator;
+
+import io.panal.core.member.Candidacy.Role;
+import io.panal.core.member.KeyRotation;
+import io.panal.core.member.MemberId;
+import io.panal.core.member.MembershipChange;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// How a leader replaces members of the log: one change at a time, and a new member counts only when it has the
+/// log.
+final class Reconfiguration {
+    private static final Duration LONGEST_STAGING = Replica.LONGEST_SILENCE.multipliedBy(3);
+    private static final MembershipChange.Failed ANOTHER = new MembershipChange.Failed("another change is under way");
+
+    private final RaftGroup all;
+    private final Replica replica;
+    /// The future members, while they receive the log.
+    private List<MemberId> staged = List.of();
+
+    private Instant stagedUntil = World.BEGINNING;
+    /// The newest data key that the joining node had been told of before.
+    private int joinerKnows;
+
+    /// The callback for the change in progress.
+    private Optional<Consumer<MembershipChange.Event>> asker = Optional.empty();
+
+    Reconfiguration(RaftGroup all, Replica replica) {
+        this.all = all;
+        this.replica = replica;
+    }
+
+    List<MemberId> staged() {
+        return staged;
+    }
+
+    /// The newest data key that the joining node knows.
+    int joinerKnows() {
+        return staged.isEmpty() ? Integer.MAX_VALUE : joinerKnows;
+    }
+
+    void forget() {
+        staged = List.of();
+        asker = Optional.empty();
+    }
+
+    /// The leadership is lost.
+    void end(Optional<Id<Node>> next) {
+        staged = List.of();
+        respond(new MembershipChange.NotLeader(next));
+    }
+
+    /// Makes a change while this manager leads.
+    void make(MembershipChange change, Consumer<MembershipChange.Event> done) {
+        hear(change, new MembershipChange.PauseEnded(), done);
+    }
+
+    private void hear(MembershipChange change, MembershipChange.Event event, Consumer<MembershipChange.Event> done) {
+        switch (change.on(event, replica.now()).getFirst()) {
+            case MembershipChange.ListMembers _ -> hear(change, seen(), done);
+            case MembershipChange.Replace(List<MemberId> present, List<MemberId> desired) ->
+                replace(present, desired, outcome -> hear(change, outcome, done));
+            case MembershipChange.Pause(Duration pause) ->
+                replica.later(pause, () -> hear(change, new MembershipChange.PauseEnded(), done));
+            case MembershipChange.End(MembershipChange.Event outcome) -> done.accept(outcome);
+        }
+    }
+
+    private MembershipChange.Event seen() {
+        if (replica.copy().isSettled()) {
+            return new MembershipChange.MembersListed(replica.members());
+        }
+        return replica.role() == Role.LEADER ? ANOTHER : new MembershipChange.NotLeader(replica.leader());
+    }
+
+    private void replace(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> told) {
+        if (!replica.leaderState().isReady()) {
+            told.accept(new MembershipChange.NotLeader(replica.leader()));
+        } else if (!replica.copy().isSettled() || !replica.members().equals(present)) {
+            told.accept(ANOTHER);
+        } else if (desired.stream().anyMatch(member -> !present.contains(member) && !isCaughtUp(member))) {
+            stage(present, desired, told);
+        } else {
+            staged = List.of();
+            asker = Optional.of(told);
+            replica.leaderState().write(new RaftEntry.Content.Members(desired, present));
+        }
+    }
+
+    private boolean isCaughtUp(MemberId member) {
+        return replica.leaderState().followers().matched(member)
+                >= replica.copy().committed();
+    }
+
+    private void stage(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> told) {
+        if (!staged.equals(desired)) {
+            stagedUntil = replica.now().plus(LONGEST_STAGING);
+            joinerKnows = newestKeyOf(desired);
+            if (!KeyRotation.mayJoin(joinerKnows, replica.sealing().keys().newest())) {
+                told.accept(new MembershipChange.KeyMissing());
+                return;
+            }
+        }
+        staged = stagedUntil.isAfter(replica.now()) ? desired : List.of();
+        replica.leaderState().followers().send(false);
+        long inTerm = replica.term();
+        replica.later(Replica.TICK, () -> {
+            if (replica.term() == inTerm && staged.equals(desired)) {
+                replace(present, desired, told);
+            } else {
+                told.accept(new MembershipChange.Failed("it was given up"));
+            }
+        });
+    }
+
+    /// The newest data key that all of these joining nodes know.
+    private int newestKeyOf(List<MemberId> joining) {
+        return joining.stream()
+                .filter(member -> !replica.members().contains(member))
+                .flatMap(member -> all.of(member.node()).stream())
+                .mapToInt(joiner -> joiner.sealing().keys().newest())
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    /// A change has two entries. After the second, former members no longer count, and the requester gets its
+    /// answer.
+    void applied(RaftEntry.Content.Members named) {
+        if (named.former().isEmpty()) {
+            respond(new MembershipChange.Done());
+        } else if (replica.role() == Role.LEADER
+                && replica.copy().applied() == replica.copy().placeOfMembers() + 1) {
+            replica.leaderState().write(new RaftEntry.Content.Members(named.members(), List.of()));
+        }
+    }
+
+    private void respond(MembershipChange.Event outcome) {
+        Optional<Consumer<MembershipChange.Event>> told = asker;
+        asker = Optional.empty();
+        told.ifPresent(asked -> asked.accept(outcome));
+    }
+}

@@ -1,0 +1,164 @@
+package io.panal.simulator;
+
+import io.panal.core.member.MemberId;
+import io.panal.core.store.Batch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/// A manager's copy of the log on disk, with the number of committed entries and of those in its state.
+final class ReplicaLog {
+    private final RaftGroup all;
+    private final Replica replica;
+    private final List<RaftEntry> entries = new ArrayList<>();
+    private int committed;
+    private int applied;
+    /// The number of applied entries that change the state.
+    private int batches;
+
+    ReplicaLog(RaftGroup all, Replica replica) {
+        this.all = all;
+        this.replica = replica;
+    }
+
+    /// A log begins with its first members.
+    void found(List<MemberId> founders) {
+        entries.add(new RaftEntry(0, new RaftEntry.Content.Members(founders, List.of()), Optional.empty()));
+        committed = 1;
+        applied = 1;
+    }
+
+    int length() {
+        return entries.size();
+    }
+
+    int committed() {
+        return committed;
+    }
+
+    int applied() {
+        return applied;
+    }
+
+    int batches() {
+        return batches;
+    }
+
+    /// The term of the last of this many entries; 0 for none.
+    long termOf(int length) {
+        return length == 0 ? 0 : entries.get(length - 1).term();
+    }
+
+    long lastTerm() {
+        return termOf(entries.size());
+    }
+
+    List<RaftEntry> between(int from, int until) {
+        return List.copyOf(entries.subList(from, until));
+    }
+
+    /// The current members.
+    RaftEntry.Content.Members members() {
+        return RaftEntry.members(entries);
+    }
+
+    /// The number of entries before the one that names the members; -1 without one.
+    int placeOfMembers() {
+        return RaftEntry.placeOfMembers(entries);
+    }
+
+    /// Whether the current members are committed, and no change of them is in progress.
+    boolean isSettled() {
+        int place = placeOfMembers();
+        return place >= 0 && place < committed && members().former().isEmpty();
+    }
+
+    void add(RaftEntry entry) {
+        entries.add(entry);
+    }
+
+    /// Replaces uncommitted entries by a leader's.
+    ///
+    /// @return the number of entries that now match the leader's; empty if some before these are missing
+    /// @throws InvariantViolation if the leader lacks a committed entry
+    OptionalInt take(AppendRequest sent) {
+        sent.snapshot().filter(given -> given.length() > committed).ifPresent(this::install);
+        if (sent.after() > entries.size() || (sent.after() > 0 && termOf(sent.after()) != sent.termBefore())) {
+            return OptionalInt.empty();
+        }
+        int at = sent.after();
+        for (RaftEntry entry : sent.entries()) {
+            if (at < entries.size() && entries.get(at).term() != entry.term()) {
+                dropFrom(at);
+            }
+            if (at == entries.size()) {
+                entries.add(entry);
+            }
+            at++;
+        }
+        committed = Math.max(committed, Math.min(sent.committed(), at));
+        return OptionalInt.of(at);
+    }
+
+    private void dropFrom(int place) {
+        if (place < committed) {
+            throw new InvariantViolation("committed entries stay: %s must drop entry %d"
+                    .formatted(replica.manager().machine(), place));
+        }
+        entries.subList(place, entries.size()).clear();
+    }
+
+    /// Later entries stay if they match, because other members may count on them.
+    private void install(LogEncryption.Snapshot snapshot) {
+        replica.sealing().install(snapshot, between(applied, entries.size()));
+        int length = snapshot.length();
+        boolean isFollowed = entries.size() >= length && termOf(length) == snapshot.lastTerm();
+        if (!isFollowed) {
+            entries.clear();
+            entries.addAll(snapshot.entries());
+        }
+        committed = length;
+        applied = length;
+        batches = snapshot.batches();
+        replica.manager().applyTo(batches);
+        tell(RaftEntry.members(snapshot.entries()));
+    }
+
+    /// The leader says that this many entries are committed.
+    void commit(int length) {
+        committed = length;
+        apply();
+    }
+
+    void apply() {
+        while (applied < committed) {
+            RaftEntry entry = entries.get(applied);
+            applied++;
+            entry.seal().ifPresent(seal -> replica.sealing().open(seal, "entry " + applied));
+            switch (entry.content()) {
+                case RaftEntry.Content.Changes(Batch batch) -> {
+                    all.commit(batches, batch);
+                    batches++;
+                    replica.manager().applyTo(batches);
+                }
+                case RaftEntry.Content.Members named -> {
+                    all.committed(applied, named);
+                    tell(named);
+                    replica.leaderState().named(named);
+                }
+                case RaftEntry.Content.Keys keys -> replica.sealing().apply(keys, applied);
+                case RaftEntry.Content.NoOp _ -> {}
+            }
+            replica.leaderState().applied(applied);
+        }
+        replica.leaderState().look();
+    }
+
+    private void tell(RaftEntry.Content.Members named) {
+        if (named.former().isEmpty()) {
+            replica.later(Duration.ZERO, replica.manager()::observe);
+        }
+    }
+}

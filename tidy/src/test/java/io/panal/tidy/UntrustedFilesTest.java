@@ -1,0 +1,144 @@
+package io.panal.tidy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.panal.containers.specification.Volumes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Files that strangers control are touched in one way, see `docs/decisions/strangers-files.md`.
+///
+/// The lists of exceptions are compared exactly, so none outlives its reason.
+class UntrustedFilesTest {
+    /// Java's ways through a tree go by paths, so a link that is swapped in leads them elsewhere.
+    private static final String WALKS = "Files\\.(walk|walkFileTree|find)|File\\.list(Files)?";
+
+    /// These open whatever has the name: a link's target, a FIFO, a device. Some also read without a limit.
+    private static final String OPENS = WALKS
+            + "|Files\\.(new[A-Z]\\w+|read(AllBytes|AllLines|String)|lines|list|write\\w*|copy|mismatch|setLastModifiedTime)"
+            + "|Directories\\.\\w+"
+            + "|(Asynchronous)?FileChannel\\.open|(File(Input|Output)Stream|File(Reader|Writer)|RandomAccessFile)\\.<init>";
+
+    /// Who calls one of these has a stranger's paths, or runs under a stranger's root.
+    private static final String STRANGERS = "PrivateRoot\\.\\w+|FileHandle\\.\\w+|FileArchive\\.\\w+|Volume\\.data"
+            + "|Containers\\.(files|filesOf|ownFiles|writtenFiles)|LayerFiles\\.layers|WritableLayer\\.(upper|lower)"
+            + "|Accounts\\.under|ImagePaths\\.\\w+|Machines\\.root|Folder\\.(upper|data)";
+
+    private static final Pattern SHARED_PLACE =
+            Pattern.compile("\"/proc\\b.*[\"/]root[\"/]|Path\\.of\\(\"(/dev/shm|/tmp|/var/tmp)\\b");
+
+    @Test
+    void onlyTreesOfOurOwnAreWalkedByPaths() {
+        assertThat(callers(Code.MAIN.stream(), WALKS).stream()
+                        .map(caller -> caller.split("\\.", 2)[0])
+                        .distinct())
+                .containsExactlyInAnyOrder(
+                        "AddressProbe", // the administrator's /etc/keepalived
+                        "TraefikMounts", // the administrator's configuration of Traefik
+                        "HostFeatures",
+                        "ControlGroups",
+                        "SecurityPlan", // the host's /dev and /sys
+                        "PackageStep", // a copy of the JDK
+                        "RegistryStorage", // names that the registry has checked
+                        "RootDirectory", // Debian's signed packages
+                        "PageFiles",
+                        "CourseFolder"); // the administrator's pages
+    }
+
+    @Test
+    void whoHasAStrangersPathsOpensNothingByName() {
+        assertThat(openers(Code.MAIN))
+                .containsExactlyInAnyOrder(
+                        "FileArchive.unpack", // creates a new file, and fails if the name exists
+                        "StepImages.isEmpty", // the container has ended
+                        "VolumeCopy.isEmpty", // the volume's own directory, which no container can replace
+                        "Volumes.hasFiles", // the same
+                        "Bundle.readOnly", // lists the host's /proc/sys
+                        // The daemon's own files:
+                        "Journal.replay",
+                        "StoredSums.retain",
+                        "StoredSums.take",
+                        "StepImages.files",
+                        "HostMounts.countMounts",
+                        "Exports.files",
+                        "Git.beginning",
+                        "Repositories.write",
+                        "Volumes.hasData",
+                        "Volumes.list",
+                        "Volumes.read");
+    }
+
+    @Test
+    void fewClassesNameTheRootOfAProcessOrADirectoryOfAllUsers() {
+        assertThat(Sources.ending(".java").stream()
+                        .filter(source -> source.toString().contains("/src/main/"))
+                        .filter(source -> Sources.lines(source).stream().anyMatch(SHARED_PLACE.asPredicate()))
+                        .map(source -> source.getFileName().toString()))
+                .containsExactlyInAnyOrder(
+                        "Accounts.java",
+                        "LocalHost.java", // for FileHandle.inside
+                        "TestNode.java", // reaches the socket of a daemon that the self-test has started
+                        "Machines.java", // for FileHandle.inside
+                        "MountTargets.java", // compares a target in a container with /dev/shm
+                        "SharedNamespaces.java"); // mounts /dev/shm for --ipc host
+    }
+
+    @Test
+    void theRulesFindAnOffender() {
+        JavaClasses offender = new ClassFileImporter().importClasses(Offender.class);
+
+        assertThat(openers(offender)).containsExactly("Offender.read", "Offender.walk");
+        assertThat(callers(offender.stream(), WALKS)).containsExactly("Offender.walk");
+    }
+
+    static final class Offender {
+        private Offender() {}
+
+        static String read(Volumes.Volume volume) throws IOException {
+            return Files.readString(volume.data().resolve("name"));
+        }
+
+        static List<Stream<Path>> walk(Path tree) throws IOException {
+            return List.of(Files.walk(tree));
+        }
+    }
+
+    /// A class counts together with the classes inside it.
+    private static Set<String> openers(JavaClasses classes) {
+        Set<String> exposed = classes.stream()
+                .filter(each -> !callers(Stream.of(each), STRANGERS).isEmpty())
+                .map(UntrustedFilesTest::outermost)
+                .collect(Collectors.toSet());
+        return callers(classes.stream().filter(each -> exposed.contains(outermost(each))), OPENS);
+    }
+
+    private static String outermost(JavaClass type) {
+        return type.getName().split("\\$", 2)[0];
+    }
+
+    /// The methods that call or refer to a method whose `Class.name` matches.
+    private static Set<String> callers(Stream<JavaClass> classes, String called) {
+        var isCalled = Pattern.compile(called).asMatchPredicate();
+        return classes.flatMap(each -> each.getAccessesFromSelf().stream())
+                .filter(access -> isCalled.test(access.getTargetOwner().getSimpleName() + "." + access.getName()))
+                .map(UntrustedFilesTest::origin)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static String origin(JavaAccess<?> access) {
+        return access.getOriginOwner().getSimpleName() + "."
+                + access.getOrigin().getName();
+    }
+}

@@ -1,0 +1,166 @@
+package io.panal.volumes.backup;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.PauseGuard;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.MountPlan;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.system.HeldLock;
+import io.panal.kernel.system.SingleUseThread;
+import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.volumes.transfer.Pause;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+
+/// Finds the running containers that mount a volume, and freezes them for a while.
+final class VolumeContainers {
+    private static final System.Logger LOG = System.getLogger(VolumeContainers.class.getName());
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    private final Containers containers;
+    /// The ids of the frozen containers, for the next daemon.
+    private final DurableFile frozen;
+    /// One pause at a time: the end of another would thaw a container that has both volumes.
+    private final ReentrantLock pausing = new ReentrantLock();
+
+    VolumeContainers(Containers containers, Path note) {
+        this.containers = containers;
+        frozen = new DurableFile(note);
+    }
+
+    List<Container> of(Path data) {
+        return of(List.of(data));
+    }
+
+    private List<Container> of(List<Path> volumes) {
+        return containers.list().stream()
+                .filter(container -> container.state() instanceof ContainerState.Running)
+                .filter(container -> mountsAny(container, volumes))
+                .toList();
+    }
+
+    private static boolean mountsAny(Container container, List<Path> volumes) {
+        return volumes.stream()
+                .anyMatch(data -> mounts(container, data).findAny().isPresent());
+    }
+
+    static Stream<MountPlan.Volume> mounts(Container container, Path data) {
+        return container.plan().mounts().stream()
+                .filter(MountPlan.Volume.class::isInstance)
+                .map(MountPlan.Volume.class::cast)
+                .filter(mount -> mount.source().equals(data.toString()));
+    }
+
+    static boolean isPaused(Container container) {
+        return container.state() instanceof ContainerState.Running running && running.paused();
+    }
+
+    /// Runs work while no user of the volumes runs. Their health checks rest meanwhile, and a container that a user
+    /// has paused stays so.
+    Pause whileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
+        List<HeldLock> announced = new ArrayList<>();
+        pausing.lockInterruptibly();
+        try {
+            thaw();
+            List<String> ids = of(data).stream()
+                    .filter(container -> !isPaused(container))
+                    .map(Container::id)
+                    .toList();
+            for (String id : ids) {
+                containers.announceBriefPause(id).ifPresent(announced::add);
+            }
+            try (PauseGuard guard = containers.guardBriefPause(ids)) {
+                Pause pause = pause(ids, data, work);
+                return guard.dismiss() ? pause : new Pause(pause.length(), true);
+            }
+        } finally {
+            announced.forEach(HeldLock::close);
+            pausing.unlock();
+        }
+    }
+
+    private Pause pause(List<String> ids, List<Path> data, Pause.Action work) throws IOException, InterruptedException {
+        frozen.write(String.join("\n", ids).getBytes(UTF_8));
+        Stopwatch pause = Stopwatch.started();
+        boolean isStill;
+        try {
+            for (String id : ids) {
+                freeze(id);
+            }
+            List<ContainerState> before = states(data);
+            work.run();
+            isStill = states(data).equals(before) && of(data).stream().allMatch(VolumeContainers::isPaused);
+        } finally {
+            thaw();
+        }
+        return new Pause(ids.isEmpty() ? Duration.ZERO : pause.elapsed(), !isStill);
+    }
+
+    /// A container that has just ended needs no pause. The runtime knows of its end before the daemon does.
+    private void freeze(String id) throws IOException, InterruptedException {
+        try {
+            containers.pause(id);
+        } catch (IOException refused) {
+            Deadline end = Deadline.after(EXIT_TIMEOUT);
+            while (containers
+                    .find(id)
+                    .filter(container -> container.state().isRunning())
+                    .isPresent()) {
+                if (end.isOver()) {
+                    throw refused;
+                }
+                Thread.sleep(POLL_INTERVAL);
+            }
+        }
+    }
+
+    /// Also of stopped containers, so that a short run shows.
+    private List<ContainerState> states(List<Path> data) {
+        return containers.list().stream()
+                .filter(container -> mountsAny(container, data))
+                .map(Container::state)
+                .toList();
+    }
+
+    /// Ends a pause, also that of a daemon that was killed. An interrupt does not prevent it.
+    void thaw() throws IOException {
+        boolean _ = SingleUseThread.run(() -> {
+            Optional<byte[]> ids = frozen.read();
+            if (ids.isEmpty()) {
+                return false;
+            }
+            for (String id : new String(ids.get(), UTF_8).lines().toList()) {
+                resume(id);
+            }
+            frozen.remove();
+            return true;
+        });
+    }
+
+    /// Asks even if the container does not seem paused: the request to pause it may still be under way.
+    private void resume(String id) throws IOException {
+        try {
+            containers.resume(id);
+        } catch (IOException refused) {
+            if (containers.find(id).filter(VolumeContainers::isPaused).isPresent()) {
+                throw new IOException(
+                        "could not thaw container %1$s after a copy of its volume: run `docker unpause %1$s` on its node"
+                                .formatted(id),
+                        refused);
+            }
+            LOG.log(INFO, () -> "container needs no thawing id=" + id);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.panal.volumes.docker;
+
+import io.panal.kernel.disk.Directories;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.system.MountTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Renames a volume's directory, also between two mounts of one file system, which `rename` itself refuses.
+record DirectoryRenamer(MountTable table) {
+    /// @param path from the root of the file system
+    private record Location(String device, Path path) {
+        boolean isIn(MountTable.Mount mount) {
+            return mount.device().equals(device) && path.startsWith(mount.root());
+        }
+
+        Path through(MountTable.Mount mount) {
+            return mount.place().resolve(mount.root().relativize(path));
+        }
+    }
+
+    private record RenamePaths(Path from, Path to) {}
+
+    static DirectoryRenamer read() throws IOException {
+        return new DirectoryRenamer(MountTable.read());
+    }
+
+    /// Why a directory cannot get the other name. Neither needs to exist.
+    Optional<String> obstacle(Path from, Path to) throws IOException {
+        for (Path data : List.of(from, to)) {
+            Path real = real(data);
+            if (Files.isSymbolicLink(data)
+                    || table.mounts().stream().anyMatch(mount -> mount.place().startsWith(real))) {
+                return Optional.of("%s is a link or has a mount: give the service a bind mount of the real directory"
+                        .formatted(data));
+            }
+        }
+        // Subvolumes of btrfs share a mount, and differ in their device.
+        boolean isPossible = route(from, to).isPresent() && parentDevice(from).equals(parentDevice(to));
+        return isPossible
+                ? Optional.empty()
+                : Optional.of(
+                        "%s and %s are on different file systems, and nothing is copied: put Panal's data-root on Docker's file system, or copy the files with `cp -a` into a volume that you create"
+                                .formatted(from, to));
+    }
+
+    /// Replaces at most an empty directory, and survives a power failure.
+    void rename(Path from, Path to) throws IOException {
+        RenamePaths route = route(from, to).orElse(new RenamePaths(from, to));
+        Files.move(route.from(), route.to(), StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.flush(to.resolveSibling(""));
+        DurableFile.flush(from.resolveSibling(""));
+    }
+
+    /// Asks the kernel, which also knows bind mounts, and containers that have outlived their daemon.
+    ///
+    /// @throws IOException if a process has the directory or a part of it mounted
+    void refuseMounted(Path data) throws IOException {
+        Location location = location(data);
+        Set<Path> seen = new HashSet<>();
+        for (Path process : Directories.list(Path.of("/proc"))) {
+            if (mounts(process, seen).stream()
+                    .anyMatch(mount -> mount.device().equals(location.device())
+                            && mount.root().startsWith(location.path()))) {
+                throw new IOException("process %s has it mounted: stop its container, or unmount it"
+                        .formatted(process.getFileName()));
+            }
+        }
+    }
+
+    private static List<MountTable.Mount> mounts(Path process, Set<Path> seenNamespaces) {
+        if (!Character.isDigit(String.valueOf(process.getFileName()).charAt(0))) {
+            return List.of();
+        }
+        try {
+            Path namespace = Files.readSymbolicLink(process.resolve("ns/mnt"));
+            List<MountTable.Mount> mounts = seenNamespaces.contains(namespace)
+                    ? List.of()
+                    : MountTable.read(process.resolve("mountinfo")).mounts();
+            seenNamespaces.add(namespace);
+            return mounts;
+        } catch (IOException _) {
+            // The process has ended.
+            return List.of();
+        }
+    }
+
+    private Optional<RenamePaths> route(Path from, Path to) throws IOException {
+        Location source = location(from);
+        Location target = location(to);
+        return table.mounts().stream()
+                .filter(mount -> Stream.of(source, target)
+                        .allMatch(end -> end.isIn(mount)
+                                && table.under(end.through(mount)).equals(Optional.of(mount))))
+                .max(Comparator.comparingInt(mount -> mount.root().getNameCount()))
+                .map(mount -> new RenamePaths(source.through(mount), target.through(mount)));
+    }
+
+    private Location location(Path data) throws IOException {
+        Path real = real(data);
+        MountTable.Mount mount = table.under(real).orElseThrow(() -> new IOException(real + " is on no known mount"));
+        return new Location(mount.device(), mount.root().resolve(mount.place().relativize(real)));
+    }
+
+    private static Object parentDevice(Path path) throws IOException {
+        return Files.getAttribute(existingParent(path), "unix:dev");
+    }
+
+    private static Path real(Path path) throws IOException {
+        Path parent = existingParent(path);
+        return parent.toRealPath().resolve(parent.relativize(path));
+    }
+
+    private static Path existingParent(Path path) {
+        Path parent = path.resolveSibling("");
+        return Files.exists(parent) ? parent : existingParent(parent);
+    }
+}

@@ -1,0 +1,164 @@
+package io.panal.volumes.keeper;
+
+import static java.lang.System.Logger.Level.INFO;
+
+import io.panal.core.agent.TaskImage;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.model.Volume;
+import io.panal.kernel.system.OpenFile;
+import io.panal.kernel.time.Deadline;
+import io.panal.volumes.backup.VolumeRestores;
+import io.panal.volumes.transfer.CopyRefusedException;
+import io.panal.volumes.transfer.Pass;
+import io.panal.volumes.transfer.Progress;
+import io.panal.volumes.transfer.VolumeReceiver;
+import io.panal.volumes.transfer.VolumeSender;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+
+/// Makes the copy of a transfer on its target.
+final class IncomingTransfers {
+    private static final System.Logger LOG = System.getLogger(IncomingTransfers.class.getName());
+
+    /// Long enough for the source's daemon to start again.
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final int BREAKS_MAX = 3;
+
+    private final KeeperHost host;
+    private final VolumeCopies copies;
+    private final VolumeRestores restores;
+
+    /// A drain may begin hundreds of moves. Last passes do not wait, because their services are stopped.
+    private final Semaphore firstPasses = new Semaphore(2, true);
+
+    IncomingTransfers(KeeperHost host, VolumeCopies copies, VolumeRestores restores) {
+        this.restores = restores;
+        this.host = host;
+        this.copies = copies;
+    }
+
+    /// The work of one phase. It may be repeated after any interruption.
+    VolumeReports.OrderStatus receive(VolumeOrder order, VolumeOrder.Receive receive, Consumer<VolumeReports.OrderStatus> news)
+            throws IOException, InterruptedException {
+        Path incoming = copies.incoming(order.volume(), receive.transfer());
+        Progress progress = (done, total) -> news.accept(
+                new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(done, total, false)));
+        if (!copies.isWhole(incoming)) {
+            if (copies.content(order.name()) == Volume.Content.SHARED) {
+                throw new IOException(
+                        "the target has a volume %s with a driver or its options: remove it there, or choose another node"
+                                .formatted(order.name()));
+            }
+            Files.createDirectories(incoming);
+            if (receive.phase() == Volume.Phase.COPYING) {
+                first(order, receive, incoming, progress);
+            } else if (receive.source() instanceof VolumeOrder.FromNode source) {
+                fetch(order, new OutgoingTransfers.Request(order.volume(), receive.transfer(), Pass.LAST), source, progress);
+                copies.markWhole(incoming);
+            }
+        }
+        return new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(0, 0, true));
+    }
+
+    private void first(VolumeOrder order, VolumeOrder.Receive receive, Path incoming, Progress progress)
+            throws IOException, InterruptedException {
+        for (TaskImage image : receive.images()) {
+            try {
+                host.pull(image);
+            } catch (IOException failed) {
+                throw new IOException(
+                        "the target cannot get image %s (%s): push it to a registry, or choose another node"
+                                .formatted(image.reference(), failed.getMessage()),
+                        failed);
+            }
+        }
+        firstPasses.acquire();
+        try {
+            switch (receive.source()) {
+                case VolumeOrder.FromNode source ->
+                    fetch(order, new OutgoingTransfers.Request(order.volume(), receive.transfer(), Pass.FIRST), source, progress);
+                case VolumeOrder.FromBackup source -> {
+                    restores.restore(source, receive.trial(), incoming, progress);
+                    copies.markWhole(incoming);
+                }
+                case VolumeOrder.FromCopy(String name) -> {
+                    duplicate(name, incoming);
+                    copies.markWhole(incoming);
+                }
+            }
+        } finally {
+            firstPasses.release();
+        }
+    }
+
+    private void fetch(VolumeOrder order, OutgoingTransfers.Request request, VolumeOrder.FromNode source, Progress progress)
+            throws IOException, InterruptedException {
+        // Otherwise the copy could not take the volume's name after the service has stopped.
+        copies.refuseRunning(order.name(), _ -> true);
+        for (int breaks = 1; ; breaks++) {
+            Socket socket = connect(source, request.text());
+            try (socket) {
+                VolumeReceiver.receive(
+                        request.pass(), socket, copies.incoming(request.volume(), request.transfer()), progress);
+                return;
+            } catch (CopyRefusedException refused) {
+                throw refused;
+            } catch (IOException broken) {
+                if (Thread.currentThread().isInterrupted() || breaks == BREAKS_MAX) {
+                    throw new IOException(
+                            "the copy broke off (%s): check both nodes and their network, and try again"
+                                    .formatted(broken.getMessage()),
+                            broken);
+                }
+                LOG.log(
+                        INFO,
+                        () -> "copy of a volume continues name=%s reason=%s"
+                                .formatted(order.name(), broken.getMessage()));
+            }
+        }
+    }
+
+    Socket connect(VolumeOrder.FromNode source, String request) throws IOException, InterruptedException {
+        Deadline end = Deadline.after(TIMEOUT);
+        while (true) {
+            try {
+                return host.connect(source, request);
+            } catch (CopyRefusedException refused) {
+                throw refused;
+            } catch (IOException failed) {
+                if (end.isOver()) {
+                    throw new IOException(
+                            "the source does not respond at %s, TCP port %d (%s): open that port between the nodes, and try again"
+                                    .formatted(source.address(), source.port(), failed.getMessage()),
+                            failed);
+                }
+                Thread.sleep(PAUSE);
+            }
+        }
+    }
+
+    private void duplicate(String name, Path incoming) throws IOException, InterruptedException {
+        if (copies.content(name) != Volume.Content.FILLED) {
+            throw new IOException(
+                    "the node has no files under the name %s: choose one of `panal volume copies`".formatted(name));
+        }
+        try (var sender = new VolumeSender(copies.data(name), incoming.resolve("scratch"))) {
+            for (Pass pass : List.of(Pass.FIRST, Pass.LAST)) {
+                copies.refuseRunning(name, _ -> true);
+                sender.copyTo(pass, incoming);
+            }
+        }
+        try (OpenFile directory = OpenFile.directory(incoming)) {
+            directory.syncFileSystem();
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.panal.volumes.keeper;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.containers.plan.Owner;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.model.Id;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
+import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.system.HeldLock;
+import io.panal.volumes.backup.VolumeBackups;
+import io.panal.volumes.transfer.Pass;
+import io.panal.volumes.transfer.VolumeSender;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Sends this node's volumes to the targets of their moves. Thread-safe.
+final class OutgoingTransfers {
+    private static final System.Logger LOG = System.getLogger(OutgoingTransfers.class.getName());
+
+    private final VolumeCopies copies;
+    private final VolumeBackups backups;
+    private final Map<Path, Transfer> sendings = new ConcurrentHashMap<>();
+
+    /// What a target asks for.
+    record Request(Id<Volume> volume, String transfer, Pass pass) {
+        private static final Pattern FORM = Pattern.compile("(\\w+) (\\w+) (FIRST|LAST)");
+
+        static Request parse(String text) throws IOException {
+            Matcher parts = FORM.matcher(text);
+            if (!parts.matches()) {
+                throw new IOException("the request for a volume cannot be read: do all nodes run the same version?");
+            }
+            return new Request(new Id<>(parts.group(1)), parts.group(2), Pass.valueOf(parts.group(3)));
+        }
+
+        String text() {
+            return "%s %s %s".formatted(volume, transfer, pass);
+        }
+    }
+
+    /// One move of one volume. A new connection ends the one before, whose other end has given up.
+    private static final class Transfer {
+        private final VolumeSender sender;
+        private final ReentrantLock turn = new ReentrantLock();
+        private final AtomicReference<Optional<Socket>> latest = new AtomicReference<>(Optional.empty());
+
+        Transfer(VolumeSender sender) {
+            this.sender = sender;
+        }
+
+        void send(Pass pass, Socket to) throws IOException, InterruptedException {
+            latest.getAndSet(Optional.of(to)).ifPresent(Acceptor::drop);
+            try (var _ = HeldLock.lockInterruptibly(turn)) {
+                sender.send(pass, to);
+            }
+        }
+
+        void close() {
+            latest.get().ifPresent(Acceptor::drop);
+            turn.lock();
+            try {
+                sender.close();
+            } catch (IOException failed) {
+                LOG.log(WARNING, "could not remove the temporary files of a move", failed);
+            } finally {
+                turn.unlock();
+            }
+        }
+    }
+
+    OutgoingTransfers(VolumeCopies copies, VolumeBackups backups) {
+        this.backups = backups;
+        this.copies = copies;
+    }
+
+    /// @param order allows the request
+    /// @throws IOException if a container runs with the volume that would not follow it
+    VolumeKeeper.VolumeStream respond(VolumeOrder order, Request request) throws IOException {
+        String name = order.name();
+        copies.refuseRunning(
+                name,
+                container ->
+                        request.pass() == Pass.LAST || container.plan().origin().owner() instanceof Owner.User);
+        boolean hasFailedDisk = copies.findWriteFailure().isPresent();
+        Transfer sending = sendings.computeIfAbsent(
+                copies.outgoing(request.volume(), request.transfer()),
+                scratch -> new Transfer(backups.sender(
+                        copies.data(name),
+                        VolumeSettings.of(hasFailedDisk ? Map.of() : order.labels()),
+                        hasFailedDisk ? copies.offDisk(scratch) : scratch)));
+        return socket -> sending.send(request.pass(), socket);
+    }
+
+    boolean uses(Path scratch) {
+        return sendings.containsKey(scratch);
+    }
+
+    /// Ends all other moves, without waiting.
+    ///
+    /// @param desired directories of [VolumeCopies#outgoing]
+    void keepOnly(Set<Path> desired) {
+        sendings.forEach((scratch, sending) -> {
+            if (!desired.contains(scratch) && sendings.remove(scratch, sending)) {
+                Thread _ = Thread.ofVirtual().name("volume-sent").start(sending::close);
+            }
+        });
+    }
+}

@@ -1,0 +1,58 @@
+package io.panal.volumes.transfer;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.panal.kernel.system.XxHash;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+
+/// A checksum of 128 bits. The sum of a whole is that of its parts added up, so their order does not matter.
+record Checksum(long low, long high) {
+    static final Checksum ZERO = new Checksum(0, 0);
+
+    static Checksum of(byte[] bytes) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment result = arena.allocate(XxHash.BYTES, Long.BYTES);
+            XxHash.hash(arena.allocateFrom(JAVA_BYTE, bytes), 0, result);
+            return at(result, 0);
+        }
+    }
+
+    /// The sum with this index in a row of sums.
+    static Checksum at(MemorySegment sums, int index) {
+        return new Checksum(sums.getAtIndex(JAVA_LONG, 2L * index), sums.getAtIndex(JAVA_LONG, 2L * index + 1));
+    }
+
+    void put(MemorySegment sums, int index) {
+        sums.setAtIndex(JAVA_LONG, 2L * index, low);
+        sums.setAtIndex(JAVA_LONG, 2L * index + 1, high);
+    }
+
+    Checksum plus(Checksum other) {
+        return new Checksum(low + other.low, high + other.high);
+    }
+
+    /// The sum of the two together, which changes if they are paired with others.
+    Checksum with(Checksum other) {
+        return of(ByteBuffer.allocate(2 * XxHash.BYTES)
+                .putLong(low)
+                .putLong(high)
+                .putLong(other.low)
+                .putLong(other.high)
+                .array());
+    }
+
+    void write(DataOutput out) throws IOException {
+        out.writeLong(low);
+        out.writeLong(high);
+    }
+
+    static Checksum read(DataInput in) throws IOException {
+        return new Checksum(in.readLong(), in.readLong());
+    }
+}

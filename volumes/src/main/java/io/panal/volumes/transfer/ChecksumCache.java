@@ -1,0 +1,91 @@
+package io.panal.volumes.transfer;
+
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryOwner;
+import io.panal.kernel.system.FileHandle;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// The sums of files' contents, each valid as long as its file has the same inode, size and times.
+///
+/// A file whose sum finds no room in the [MemoryAccount] is read again. [#clear] returns the memory.
+final class ChecksumCache {
+    /// The memory of one entry, with its copy while it is saved.
+    private static final long ENTRY_BYTES = 150;
+
+    private final MemoryAccount.Claim cache = MemoryAccount.OF_DAEMON.open(MemoryOwner.CACHES, "checksums");
+    /// Pays for large files when the caches are full, because reading them again costs most.
+    private final MemoryAccount.Claim overflow = MemoryAccount.claim("checksums");
+
+    private final Map<Long, CachedChecksum> byInode = new HashMap<>();
+    private int paidEntries;
+
+    private record CachedChecksum(long sizeBytes, long modifiedNanos, long changedNanos, Checksum sum) {
+        static CachedChecksum of(FileHandle file, Checksum sum) {
+            FileHandle.Inode inode = file.inode();
+            return new CachedChecksum(file.facts().sizeBytes(), inode.modifiedNanos(), inode.changedNanos(), sum);
+        }
+    }
+
+    Optional<Checksum> find(FileHandle file) {
+        CachedChecksum known = byInode.get(file.inode().number());
+        return known != null && known.equals(CachedChecksum.of(file, known.sum())) ? Optional.of(known.sum()) : Optional.empty();
+    }
+
+    void remember(FileHandle file, Checksum sum) {
+        put(file.inode().number(), CachedChecksum.of(file, sum));
+    }
+
+    private void put(long inode, CachedChecksum known) {
+        if (byInode.size() == paidEntries && !byInode.containsKey(inode)) {
+            boolean isLarge = known.sizeBytes() > BlockReader.CHUNK_BYTES;
+            boolean isPaid = cache.tryTake(ENTRY_BYTES) || (isLarge && overflow.tryTake(ENTRY_BYTES));
+            if (!isPaid) {
+                return;
+            }
+            paidEntries++;
+        }
+        byInode.put(inode, known);
+    }
+
+    void forget(FileHandle file) {
+        byInode.remove(file.inode().number());
+    }
+
+    void retain(Set<Long> inodes) {
+        byInode.keySet().retainAll(inodes);
+    }
+
+    boolean isEmpty() {
+        return byInode.isEmpty();
+    }
+
+    void clear() {
+        byInode.clear();
+        paidEntries = 0;
+        cache.close();
+        overflow.close();
+    }
+
+    void write(DataOutputStream out) throws IOException {
+        out.writeInt(byInode.size());
+        for (var each : byInode.entrySet()) {
+            out.writeLong(each.getKey());
+            out.writeLong(each.getValue().sizeBytes());
+            out.writeLong(each.getValue().modifiedNanos());
+            out.writeLong(each.getValue().changedNanos());
+            each.getValue().sum().write(out);
+        }
+    }
+
+    void read(DataInputStream in) throws IOException {
+        for (int left = in.readInt(); left > 0; left--) {
+            put(in.readLong(), new CachedChecksum(in.readLong(), in.readLong(), in.readLong(), Checksum.read(in)));
+        }
+    }
+}

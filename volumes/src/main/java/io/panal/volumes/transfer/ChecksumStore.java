@@ -1,0 +1,219 @@
+package io.panal.volumes.transfer;
+
+import io.panal.kernel.disk.Directories;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.OpenFile;
+import io.panal.kernel.system.SingleUseThread;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+
+/// The sums of what a node has read from its own files, so that the next pass or round need not read them again.
+///
+/// A large file has a file with the sums of its blocks. The index says which sums are valid. It exists only between
+/// passes, and is written after all else is on the disk: a pass that fails in any way leaves no sums to trust.
+final class ChecksumStore implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ChecksumStore.class.getName());
+
+    private final ChecksumCache known = new ChecksumCache();
+    private final Path directory;
+    private final DurableFile index;
+    private final BlockReader blocks;
+
+    private ChecksumStore(Path directory, BlockReader blocks) {
+        this.directory = directory;
+        this.index = new DurableFile(directory.resolve("index"));
+        this.blocks = blocks;
+    }
+
+    static ChecksumStore take(Path directory, BlockReader blocks) throws IOException {
+        var sums = new ChecksumStore(directory, blocks);
+        if (Files.exists(sums.index.path())) {
+            try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(sums.index.path())))) {
+                sums.index.remove();
+                sums.known.read(in);
+            } catch (IOException failed) {
+                sums.close();
+                throw failed;
+            }
+        } else {
+            FileTrees.delete(directory);
+            Files.createDirectories(directory);
+        }
+        return sums;
+    }
+
+    /// The files and the sums of their blocks must be on the disk.
+    void save() throws IOException {
+        if (known.isEmpty()) {
+            // Removing an index takes a flush, while the service is stopped.
+            return;
+        }
+        var bytes = new ByteArrayOutputStream();
+        known.write(new DataOutputStream(bytes));
+        index.write(bytes.toByteArray());
+    }
+
+    /// As [#save], also after an interrupt. Without the index, the next round only reads more.
+    void saveIfPossible() {
+        try {
+            boolean _ = SingleUseThread.run(() -> {
+                save();
+                return true;
+            });
+        } catch (IOException failed) {
+            LOG.log(System.Logger.Level.DEBUG, () -> "checksums of a copy were not kept reason=" + failed.getMessage());
+        }
+    }
+
+    /// The sum of a regular file, which is read unless the sum is known.
+    Checksum of(FileHandle file) throws IOException {
+        Optional<Checksum> found = known.find(file);
+        if (found.isPresent()) {
+            return found.get();
+        }
+        long size = file.facts().sizeBytes();
+        Checksum sum;
+        try (OpenFile content = OpenFile.reading(file)) {
+            if (size <= BlockReader.CHUNK_BYTES) {
+                sum = blocks.readAll(content, size, (_, _) -> {});
+            } else {
+                try (OpenFile row = row(file)) {
+                    row.resize(0);
+                    sum = blocks.readAll(content, size, (position, bytes) -> store(row, position, bytes));
+                }
+            }
+        }
+        known.remember(file, sum);
+        return sum;
+    }
+
+    /// Opens the sums of a file's blocks; those beyond its end are zero. They are valid after [#of] for a large
+    /// file.
+    OpenFile row(FileHandle file) throws IOException {
+        String name = Long.toUnsignedString(file.inode().number());
+        if (!Files.exists(directory.resolve(name))) {
+            Files.createFile(directory.resolve(name));
+        }
+        try (FileHandle row = FileHandle.inside(directory, name)) {
+            return OpenFile.writing(row);
+        }
+    }
+
+    /// Reads a part of a file that has changed, and stores its sums.
+    void update(OpenFile content, OpenFile row, long position, int bytes) throws IOException {
+        blocks.read(content, position, bytes);
+        store(row, position, bytes);
+    }
+
+    /// Stores the sums of the chunk that was read last.
+    void store(OpenFile row, long position, int bytes) throws IOException {
+        row.write(blocks.sums.asSlice(0, BlockReader.sumBytes(bytes)), BlockReader.sumBytes(position));
+    }
+
+    /// The sums for the window at `position` of a file with this size; none if it has only zeros there.
+    Checksum[] window(OpenFile row, long position, long size) throws IOException {
+        long bytes = Math.min(BlockReader.WINDOW_BYTES, size - position);
+        if (row.nextData(BlockReader.sumBytes(position)) >= BlockReader.sumBytes(position + bytes)) {
+            return new Checksum[0];
+        }
+        MemorySegment found = blocks.chunk.asSlice(0, BlockReader.sumBytes(bytes)).fill((byte) 0);
+        row.read(found, BlockReader.sumBytes(position));
+        Checksum[] sums = new Checksum[(int) BlockReader.count(bytes)];
+        Arrays.setAll(sums, index -> Checksum.at(found, index));
+        return sums;
+    }
+
+    void storeWindow(OpenFile row, long position, Checksum[] window) throws IOException {
+        for (int index = 0; index < window.length; index++) {
+            window[index].put(blocks.chunk, index);
+        }
+        row.write(blocks.chunk.asSlice(0, window.length * BlockReader.sumBytes(1)), BlockReader.sumBytes(position));
+    }
+
+    /// Sends a [#window].
+    void send(OpenFile row, long position, long size, DataOutputStream out) throws IOException {
+        Checksum[] window = window(row, position, size);
+        out.writeBoolean(window.length > 0);
+        for (Checksum sum : window) {
+            sum.write(out);
+        }
+        out.flush();
+    }
+
+    /// Reads what [#send] wrote.
+    static Checksum[] receive(long position, long size, DataInputStream in) throws IOException {
+        long count = in.readBoolean() ? BlockReader.count(Math.min(BlockReader.WINDOW_BYTES, size - position)) : 0;
+        Checksum[] sums = new Checksum[(int) count];
+        for (int index = 0; index < count; index++) {
+            sums[index] = Checksum.read(in);
+        }
+        return sums;
+    }
+
+    /// The sum of the content that a row describes.
+    Checksum total(OpenFile row, long size) throws IOException {
+        Checksum total = Checksum.ZERO;
+        for (long position = BlockReader.nextChunk(row, 0); position < BlockReader.sumBytes(size); ) {
+            int count = row.read(blocks.chunk, position) / (int) BlockReader.sumBytes(1);
+            for (int each = 0; each < count; each++) {
+                total = total.plus(Checksum.at(blocks.chunk, each));
+            }
+            position = BlockReader.nextChunk(row, position + BlockReader.CHUNK_BYTES);
+        }
+        return total;
+    }
+
+    /// Keeps a file's sum, although the caller has changed its names or attributes since it took the handle.
+    void renew(FileHandle file) throws IOException {
+        Optional<Checksum> sum = known.find(file);
+        if (sum.isPresent()) {
+            try (FileHandle changed = file.again()) {
+                known.remember(changed, sum.get());
+            }
+        }
+    }
+
+    /// Forgets all other files.
+    void retain(Set<Long> inodes) throws IOException {
+        known.retain(inodes);
+        for (Path row : Directories.list(directory)) {
+            String name = String.valueOf(row.getFileName());
+            if (Character.isDigit(name.charAt(0)) && !inodes.contains(Long.parseUnsignedLong(name))) {
+                Files.delete(row);
+            }
+        }
+    }
+
+    Optional<Checksum> find(FileHandle file) {
+        return known.find(file);
+    }
+
+    void remember(FileHandle file, Checksum sum) {
+        known.remember(file, sum);
+    }
+
+    void forget(FileHandle file) {
+        known.forget(file);
+    }
+
+    void clear() {
+        known.clear();
+    }
+
+    /// Returns the memory; saved sums stay on the disk.
+    @Override
+    public void close() {
+        clear();
+    }
+}

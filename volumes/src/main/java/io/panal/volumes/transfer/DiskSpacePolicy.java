@@ -1,0 +1,77 @@
+package io.panal.volumes.transfer;
+
+import io.panal.core.text.Sizes;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+
+/// Whether a disk has room for a copy.
+public enum DiskSpacePolicy {
+    /// Another node's disk. A copy must not take the last bytes, which the daemon needs for its own files.
+    OF_TARGET("the target's disk", "free some space there (docker system prune), or choose another node"),
+    /// The volume's own disk.
+    OF_SOURCE("the volume's disk", "free some space there (docker system prune)"),
+    /// The disk of a standby, whose rounds run while nobody watches.
+    OF_STANDBY("the standby's disk", "free some space there (docker system prune)"),
+    /// The volume's own disk, for what a round finds during its pause.
+    OF_PAUSE("the volume's disk", "free some space there (docker system prune)");
+
+    private static final long TARGETS_RESERVE_BYTES = 16 << 20;
+
+    private final String disk;
+    private final String advice;
+
+    DiskSpacePolicy(String disk, String advice) {
+        this.disk = disk;
+        this.advice = advice;
+    }
+
+    /// The bytes that a temporary copy leaves free for the services that run: a tenth of the disk, and at most 4 GiB.
+    public static long reserveBeside(FileStore disk) throws IOException {
+        return Math.min(disk.getTotalSpace() / 10, 4L << 30);
+    }
+
+    /// The bytes that a copy leaves free.
+    public long reserve(FileStore store) throws IOException {
+        return switch (this) {
+            case OF_TARGET -> TARGETS_RESERVE_BYTES;
+            case OF_SOURCE -> reserveBeside(store);
+            case OF_STANDBY, OF_PAUSE -> Math.max(TARGETS_RESERVE_BYTES, reserveBeside(store) / 4);
+        };
+    }
+
+    boolean isFree(Path staging, long bytes) throws IOException {
+        FileStore store = Files.getFileStore(staging);
+        return bytes <= store.getUsableSpace() - reserve(store);
+    }
+
+    void require(Path staging, long bytes) throws IOException {
+        if (bytes > 0 && !isFree(staging, bytes)) {
+            FileStore store = Files.getFileStore(staging);
+            throw new CopyRefusedException(
+                    "%s has %s free, and the copy needs %s and leaves %s free: %s"
+                            .formatted(
+                                    disk,
+                                    Sizes.decimal(store.getUsableSpace()),
+                                    Sizes.decimal(bytes),
+                                    Sizes.decimal(reserve(store)),
+                                    advice),
+                    true);
+        }
+    }
+
+    /// Whether the words of a program, of Java or of the kernel say that a disk is full.
+    static boolean isNamedIn(String complaint) {
+        String words = complaint.toLowerCase(Locale.ROOT);
+        return words.contains("no space left on device") || words.contains("disk quota exceeded");
+    }
+
+    /// A refusal if the failure says that the disk is full; otherwise the failure.
+    IOException explained(IOException failure) {
+        return isNamedIn(String.valueOf(failure.getMessage()))
+                ? new CopyRefusedException("%s became full during the copy: %s".formatted(disk, advice), true)
+                : failure;
+    }
+}

@@ -1,0 +1,123 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.panal.kernel.system.FileHandle;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// A name in a volume, as the source offers it.
+///
+/// @param path relative to the volume; each character is a byte
+/// @param kind the bits of the mode that tell the kind of file
+/// @param content empty unless it is a regular file whose sum the source knows
+/// @param isInPlace whether it has the `C` attribute of btrfs
+record FileEntry(
+        String path,
+        int kind,
+        long inode,
+        long sizeBytes,
+        Metadata metadata,
+        Optional<Checksum> content,
+        boolean isInPlace) {
+    static final int LONGEST_PATH = 4000;
+
+    static final int KIND = 0170000;
+    static final int REGULAR = 0100000;
+    static final int DIRECTORY = 0040000;
+    static final int LINK = 0120000;
+
+    /// The sum of a file's name and [Attributes].
+    ///
+    /// @param privileged the extended attributes that rsync cannot set with the capabilities that it gets
+    record Metadata(Checksum sum, Map<String, byte[]> privileged) {
+        static Metadata of(byte[] path, FileHandle file) throws IOException {
+            Attributes attributes = Attributes.of(file);
+            Map<String, byte[]> privileged = new TreeMap<>(attributes.extended());
+            privileged.keySet().removeIf(name -> !isPrivileged(name));
+            return new Metadata(attributes.sum(path), privileged);
+        }
+
+        static boolean isCopiedByRsync(String name) {
+            return name.startsWith("user.")
+                    || name.startsWith("system.posix_acl_")
+                    || name.equals("security.capability");
+        }
+
+        /// SELinux and EVM label a file for one host only.
+        static boolean isPrivileged(String name) {
+            return name.startsWith("trusted.")
+                    || (name.startsWith("security.") && !name.matches("security\\.(capability|selinux|evm)"));
+        }
+
+        private static Metadata read(DataInputStream in) throws IOException {
+            Checksum sum = Checksum.read(in);
+            Map<String, byte[]> privileged = Attributes.readExtended(in);
+            privileged.keySet().removeIf(name -> !isPrivileged(name));
+            return new Metadata(sum, privileged);
+        }
+    }
+
+    static int kindOf(FileHandle file) {
+        return file.facts().mode() & KIND;
+    }
+
+    boolean isRegular() {
+        return kind == REGULAR;
+    }
+
+    boolean isDirectory() {
+        return kind == DIRECTORY;
+    }
+
+    void write(DataOutputStream out) throws IOException {
+        writePath(out, path);
+        out.writeInt(kind);
+        out.writeLong(inode);
+        out.writeLong(sizeBytes);
+        metadata.sum().write(out);
+        Attributes.writeExtended(out, metadata.privileged());
+        out.writeBoolean(content.isPresent());
+        if (content.isPresent()) {
+            content.get().write(out);
+        }
+        out.writeBoolean(isInPlace);
+    }
+
+    static FileEntry read(DataInputStream in) throws IOException {
+        return new FileEntry(
+                readPath(in),
+                in.readInt(),
+                in.readLong(),
+                in.readLong(),
+                Metadata.read(in),
+                in.readBoolean() ? Optional.of(Checksum.read(in)) : Optional.empty(),
+                in.readBoolean());
+    }
+
+    static void writePath(DataOutputStream out, String path) throws IOException {
+        TransferConnection.write(out, path.getBytes(ISO_8859_1));
+    }
+
+    /// Reads a path that stays in the volume as long as no link is followed.
+    static String readPath(DataInputStream in) throws IOException {
+        String path = new String(TransferConnection.bytes(in, LONGEST_PATH), ISO_8859_1);
+        String framed = "/" + path + "/";
+        if (!path.isEmpty()
+                && (framed.contains("//")
+                        || framed.contains("/../")
+                        || framed.contains("/./")
+                        || path.contains("\0"))) {
+            throw new IOException("the other node named a path outside the volume: " + shown(path));
+        }
+        return path;
+    }
+
+    static String shown(String path) {
+        return path.isEmpty() ? "." : TransferConnection.printable(path.getBytes(ISO_8859_1));
+    }
+}

@@ -1,0 +1,246 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.panal.containers.specification.Subvolumes;
+import io.panal.images.archive.ListBudget;
+import io.panal.kernel.system.Btrfs;
+import io.panal.kernel.system.ExtendedAttributes;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.OpenFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// The target's side of a pass that goes file by file; [FileSyncSource] is the other.
+final class FileSyncTarget {
+    private final List<FileEntry> privileged = new ArrayList<>();
+    private final List<String> large = new ArrayList<>();
+    private final TransferConnection wire;
+    private final VolumeTree tree;
+    private final PatchReceiver patches;
+    private final ChecksumStore sums;
+    private final ProgressTracker arrival;
+    /// Counts all lists of one comparison. A small file that is missing or equal is in none.
+    private final ListBudget budget;
+
+    FileSyncTarget(TransferConnection wire, VolumeTree tree, BlockReader blocks, ChecksumStore sums, ProgressTracker arrival, ListBudget budget) {
+        this.budget = budget;
+        this.wire = wire;
+        this.tree = tree;
+        this.patches = new PatchReceiver(blocks, sums, arrival::add);
+        this.sums = sums;
+        this.arrival = arrival;
+    }
+
+    /// Compares the copy with the source's entries, and checks that the disk has room for the rest.
+    void compare(DiskSpacePolicy space) throws IOException {
+        Subvolumes.create(tree.top());
+        var comparison = new Comparison(wire.in.readBoolean(), tree.fileSystem() == OpenFile.FileSystem.BTRFS);
+        privileged.clear();
+        large.clear();
+        budget.close();
+        if (comparison.isRepair) {
+            sums.clear();
+        }
+        while (wire.in.readBoolean()) {
+            comparison.add(FileEntry.read(wire.in));
+        }
+        long totalBytes = wire.in.readLong();
+        if (!space.isFree(tree.top(), totalBytes - comparison.presentBytes)) {
+            // Files that rsync is about to delete count too.
+            space.require(tree.top(), totalBytes - tree.walk((_, _) -> {}));
+        }
+        arrival.expect(totalBytes, Math.max(0, totalBytes - comparison.presentBytes));
+        wire.out.writeBoolean(comparison.isMissing);
+        wire.out.writeInt(comparison.requested.size());
+        for (String path : comparison.requested) {
+            FileEntry.writePath(wire.out, path);
+        }
+    }
+
+    private final class Comparison {
+        private final boolean isRepair;
+        private final boolean isBtrfs;
+        private final List<String> requested = new ArrayList<>();
+
+        /// For each own file with several names, the source's inode of the first.
+        private final Map<Long, Long> linked = new HashMap<>();
+
+        /// The source's large files that have a name here. rsync makes their other names.
+        private final Set<Long> largeInodes = new HashSet<>();
+
+        private long presentBytes;
+        private boolean isMissing;
+
+        Comparison(boolean isRepair, boolean isBtrfs) {
+            this.isRepair = isRepair;
+            this.isBtrfs = isBtrfs;
+        }
+
+        void add(FileEntry entry) throws IOException {
+            if (!entry.metadata().privileged().isEmpty()) {
+                budget.spend(entry.path());
+                for (var each : entry.metadata().privileged().entrySet()) {
+                    budget.spend(each.getKey());
+                    budget.spendBytes(each.getValue().length);
+                }
+                privileged.add(entry);
+            }
+            if (isLarge(entry)) {
+                budget.spend(entry.path());
+                large.add(entry.path());
+            }
+            Optional<FileHandle> found = tree.find(entry.path());
+            if (found.isPresent()) {
+                try (FileHandle file = found.get()) {
+                    if (entry.path().isEmpty() || isUsable(entry, file)) {
+                        keep(entry, file);
+                        return;
+                    }
+                }
+                tree.delete(entry.path());
+            }
+            isMissing = true;
+            // rsync would read a large file's holes, and begin again after a break. It does not know the C attribute.
+            boolean isPatched = entry.isRegular()
+                    && ((isLarge(entry) && largeInodes.add(entry.inode())) || (isBtrfs && entry.isInPlace()));
+            if (isPatched || entry.isDirectory()) {
+                create(entry);
+            }
+        }
+
+        private void create(FileEntry entry) throws IOException {
+            tree.create(entry.path(), entry.isDirectory());
+            if (isBtrfs) {
+                try (FileHandle file = tree.take(entry.path());
+                        OpenFile open = OpenFile.reading(file)) {
+                    Btrfs.setInPlace(open, entry.isInPlace());
+                }
+            }
+            if (entry.isRegular()) {
+                want(entry);
+            }
+        }
+
+        private void want(FileEntry entry) throws IOException {
+            if (!isLarge(entry)) {
+                budget.spend(entry.path());
+            }
+            requested.add(entry.path());
+        }
+
+        private static boolean isLarge(FileEntry entry) {
+            return entry.isRegular() && entry.sizeBytes() > BlockReader.CHUNK_BYTES;
+        }
+
+        private boolean isUsable(FileEntry entry, FileHandle file) throws IOException {
+            if (FileEntry.kindOf(file) != entry.kind()) {
+                return false;
+            }
+            if (entry.isDirectory()) {
+                return true;
+            }
+            // Two names that no longer share a file must not share a patch.
+            return linked.getOrDefault(file.inode().number(), entry.inode()) == entry.inode()
+                    && !(isBtrfs && entry.isInPlace() && !VolumeTree.isInPlace(file))
+                    && (!isRepair
+                            || metadata(entry, file)
+                                    .sum()
+                                    .equals(entry.metadata().sum()));
+        }
+
+        private void keep(FileEntry entry, FileHandle file) throws IOException {
+            if (entry.isDirectory() && isBtrfs) {
+                try (OpenFile open = OpenFile.reading(file)) {
+                    if (Btrfs.isInPlace(open) != entry.isInPlace()) {
+                        Btrfs.setInPlace(open, entry.isInPlace());
+                    }
+                }
+            }
+            if (entry.isDirectory() && isRepair) {
+                for (String name : metadata(entry, file).privileged().keySet()) {
+                    ExtendedAttributes.remove(file, name);
+                }
+            }
+            boolean isShared = !entry.isDirectory() && file.inode().links() > 1;
+            if (isShared && linked.put(file.inode().number(), entry.inode()) != null) {
+                return;
+            }
+            budget.spendBytes(isShared ? VolumeTree.LINKED_BYTES : 0);
+            if (isLarge(entry)) {
+                largeInodes.add(entry.inode());
+            }
+            presentBytes += file.inode().allocatedBytes();
+            if (entry.isRegular()
+                    && (entry.content().isEmpty()
+                            || file.facts().sizeBytes() != entry.sizeBytes()
+                            || !entry.content().get().equals(sums.of(file)))) {
+                want(entry);
+            }
+        }
+
+        private static FileEntry.Metadata metadata(FileEntry entry, FileHandle file) throws IOException {
+            return FileEntry.Metadata.of(entry.path().getBytes(ISO_8859_1), file);
+        }
+    }
+
+    void patch() throws IOException {
+        try (FileHandle file = tree.take(FileEntry.readPath(wire.in))) {
+            patches.patch(file, wire.in, Optional.of(wire.out));
+        }
+    }
+
+    /// @param root the directory for the [Sandbox]
+    void rsync(Pass pass, Path root) throws IOException, InterruptedException {
+        List<SavedChecksum> summed = summed();
+        String failure = Rsync.receiving(pass, root, tree.top()).attempt(wire, arrival::add);
+        wire.out.writeUTF(failure);
+        for (FileEntry entry : pass == Pass.LAST && failure.isEmpty() ? privileged : List.<FileEntry>of()) {
+            try (FileHandle file = tree.take(entry.path())) {
+                for (var each : entry.metadata().privileged().entrySet()) {
+                    ExtendedAttributes.set(file, each.getKey(), each.getValue());
+                }
+            }
+        }
+        keepSums(summed);
+    }
+
+    private record SavedChecksum(String path, long inode, Checksum sum) {}
+
+    private List<SavedChecksum> summed() throws IOException {
+        List<SavedChecksum> summed = new ArrayList<>();
+        for (String path : large) {
+            Optional<FileHandle> found = tree.find(path);
+            if (found.isPresent()) {
+                try (FileHandle file = found.get()) {
+                    sums.find(file)
+                            .ifPresent(sum ->
+                                    summed.add(new SavedChecksum(path, file.inode().number(), sum)));
+                }
+            }
+        }
+        return summed;
+    }
+
+    /// rsync changes a file's ctime with its owner, but gives new content a new inode. So a large file that
+    /// is still at its path need not be read again.
+    private void keepSums(List<SavedChecksum> summed) throws IOException {
+        for (SavedChecksum each : summed) {
+            Optional<FileHandle> found = tree.find(each.path());
+            if (found.isPresent()) {
+                try (FileHandle file = found.get()) {
+                    if (file.inode().number() == each.inode()) {
+                        sums.remember(file, each.sum());
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.panal.volumes.transfer;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.OpenFile;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.Optional;
+
+/// Changes files in place, as a [PatchSender] says. What was written is read back for its sums.
+///
+/// A patch is a file's size and time, and then its parts. Patches may be repeated in their order after a crash.
+final class PatchReceiver {
+    /// The parts of a patch.
+    static final int END = 0;
+
+    static final int DATA = 1;
+    static final int HOLE = 2;
+    static final int MORE_SUMS = 3;
+
+    private final BlockReader blocks;
+    private final ChecksumStore sums;
+    private final Meter written;
+
+    interface Meter {
+        void add(long bytes) throws IOException;
+    }
+
+    PatchReceiver(BlockReader blocks, ChecksumStore sums, Meter written) {
+        this.blocks = blocks;
+        this.sums = sums;
+        this.written = written;
+    }
+
+    /// @param source gets the sums of the file's blocks; empty if it knows them
+    void patch(FileHandle file, DataInputStream in, Optional<DataOutputStream> source) throws IOException {
+        long size = in.readLong();
+        long modifiedNanos = in.readLong();
+        try (OpenFile content = OpenFile.writing(file)) {
+            if (size <= BlockReader.CHUNK_BYTES) {
+                sums.forget(file);
+                if (file.facts().sizeBytes() > 0) {
+                    content.resize(0);
+                }
+                content.resize(size);
+                applyParts(in, content, Optional.empty());
+                file.setModified(modifiedNanos);
+                return;
+            }
+            sums.of(file);
+            sums.forget(file);
+            try (OpenFile row = sums.row(file)) {
+                resize(file, content, row, size);
+                long window = 0;
+                do {
+                    if (source.isPresent() && window < size) {
+                        sums.send(row, window, size, source.get());
+                    }
+                    window += BlockReader.WINDOW_BYTES;
+                } while (applyParts(in, content, Optional.of(row)));
+                // The disk works while the source reads the next file.
+                content.beginWriteBack();
+                file.setModified(modifiedNanos);
+                try (FileHandle patched = file.again()) {
+                    sums.remember(patched, sums.total(row, size));
+                }
+            }
+        }
+    }
+
+    private void resize(FileHandle file, OpenFile content, OpenFile row, long size) throws IOException {
+        long before = file.facts().sizeBytes();
+        if (before != size) {
+            content.resize(size);
+        }
+        if (before <= BlockReader.CHUNK_BYTES) {
+            row.resize(0);
+            sums.update(content, row, 0, BlockReader.CHUNK_BYTES);
+        } else if (size < before) {
+            row.resize(BlockReader.sumBytes(size));
+            sums.update(content, row, (BlockReader.count(size) - 1) * BlockReader.BLOCK_BYTES, BlockReader.BLOCK_BYTES);
+        }
+    }
+
+    /// @return whether the source asks for more sums, and goes on
+    private boolean applyParts(DataInputStream in, OpenFile content, Optional<OpenFile> row) throws IOException {
+        int part = in.readUnsignedByte();
+        for (; part != END && part != MORE_SUMS; part = in.readUnsignedByte()) {
+            long position = in.readLong();
+            int length = TransferConnection.length(in, BlockReader.CHUNK_BYTES);
+            if (part == HOLE) {
+                content.punchHole(position, length);
+            } else {
+                in.readFully(blocks.piece, 0, length);
+                MemorySegment.copy(blocks.piece, 0, blocks.chunk, JAVA_BYTE, 0, length);
+                content.write(blocks.chunk.asSlice(0, length), position);
+                written.add(length);
+            }
+            if (row.isPresent()) {
+                sums.update(content, row.get(), position, length);
+            }
+        }
+        return part == MORE_SUMS;
+    }
+
+    /// Passes a patch on, and leaves its file as it is.
+    ///
+    /// @return about how much more of the disk the patched file will take
+    long postpone(FileHandle file, DataInputStream in, DataOutputStream out) throws IOException {
+        long size = in.readLong();
+        out.writeLong(size);
+        out.writeLong(in.readLong());
+        long dataBytes = 0;
+        for (int part = in.readUnsignedByte(); part != END; part = in.readUnsignedByte()) {
+            long position = in.readLong();
+            int length = TransferConnection.length(in, BlockReader.CHUNK_BYTES);
+            if (part > HOLE || position < 0 || position > size - length) {
+                throw new IOException("the source sent a block outside its file");
+            }
+            out.writeByte(part);
+            out.writeLong(position);
+            out.writeInt(length);
+            if (part == DATA) {
+                in.readFully(blocks.piece, 0, length);
+                out.write(blocks.piece, 0, length);
+                dataBytes += length;
+            }
+        }
+        out.writeByte(END);
+        try (OpenFile content = OpenFile.reading(file)) {
+            return switch (content.fileSystem()) {
+                case EXT4, XFS -> Math.clamp(size - file.inode().allocatedBytes(), 0, dataBytes);
+                case BTRFS, OTHER -> dataBytes;
+            };
+        }
+    }
+}

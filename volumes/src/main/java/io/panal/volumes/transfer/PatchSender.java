@@ -1,0 +1,96 @@
+package io.panal.volumes.transfer;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.OpenFile;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+
+/// Writes the blocks of a file whose sums differ from the target's, for a [PatchReceiver].
+final class PatchSender {
+
+    private final BlockReader blocks;
+
+    /// The target's sums of a large file.
+    interface TargetChecksums {
+        /// @return none if it has only zeros in the window
+        Checksum[] at(long position) throws IOException;
+    }
+
+    PatchSender(BlockReader blocks) {
+        this.blocks = blocks;
+    }
+
+    /// @param sent hears of each chunk that differs
+    /// @return the sum of the content that the target then has
+    Checksum send(FileHandle file, TargetChecksums windows, BlockReader.ChunkListener sent, DataOutputStream out) throws IOException {
+        long size = file.facts().sizeBytes();
+        out.writeLong(size);
+        out.writeLong(file.inode().modifiedNanos());
+        Checksum total = Checksum.ZERO;
+        try (OpenFile content = OpenFile.reading(file)) {
+            long data = BlockReader.nextChunk(content, 0);
+            Checksum[] theirs = new Checksum[0];
+            for (long position = 0; position < size; position += BlockReader.CHUNK_BYTES) {
+                // The target empties a small file.
+                if (position % BlockReader.WINDOW_BYTES == 0 && size > BlockReader.CHUNK_BYTES) {
+                    BlockReader.checkInterrupt();
+                    theirs = windows.at(position);
+                }
+                int bytes = (int) Math.min(BlockReader.CHUNK_BYTES, size - position);
+                data = data < position ? BlockReader.nextChunk(content, position) : data;
+                if (data > position && theirs.length == 0) {
+                    continue;
+                }
+                if (data > position) {
+                    blocks.sums.fill((byte) 0);
+                } else {
+                    total = total.plus(blocks.read(content, position, bytes));
+                }
+                if (sendDifferent(position, bytes, theirs, out)) {
+                    sent.accept(position, bytes);
+                }
+            }
+        }
+        out.writeByte(PatchReceiver.END);
+        return total;
+    }
+
+    private boolean sendDifferent(long position, int bytes, Checksum[] theirs, DataOutputStream out) throws IOException {
+        int first = (int) (position % BlockReader.WINDOW_BYTES / BlockReader.BLOCK_BYTES);
+        int count = (int) BlockReader.count(bytes);
+        boolean isSent = false;
+        for (int start = 0; start < count; ) {
+            int change = change(start, theirs, first);
+            int end = start + 1;
+            while (end < count && change(end, theirs, first) == change) {
+                end++;
+            }
+            if (change != PatchReceiver.END) {
+                int offset = start * BlockReader.BLOCK_BYTES;
+                int length = Math.min(end * BlockReader.BLOCK_BYTES, bytes) - offset;
+                out.writeByte(change);
+                out.writeLong(position + offset);
+                out.writeInt(length);
+                if (change == PatchReceiver.DATA) {
+                    MemorySegment.copy(blocks.chunk, JAVA_BYTE, offset, blocks.piece, 0, length);
+                    out.write(blocks.piece, 0, length);
+                }
+                isSent = true;
+            }
+            start = end;
+        }
+        return isSent;
+    }
+
+    /// What a block of the chunk needs: `DATA`, `HOLE`, or `END` for nothing.
+    private int change(int index, Checksum[] window, int first) {
+        Checksum theirs = window.length == 0 ? Checksum.ZERO : window[first + index];
+        Checksum sum = Checksum.at(blocks.sums, index);
+        return sum.equals(theirs)
+                ? PatchReceiver.END
+                : sum.equals(Checksum.ZERO) ? PatchReceiver.HOLE : PatchReceiver.DATA;
+    }
+}

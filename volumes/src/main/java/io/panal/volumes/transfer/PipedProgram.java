@@ -1,0 +1,170 @@
+package io.panal.volumes.transfer;
+
+import io.panal.kernel.system.SingleUseThread;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/// A program whose input and output are joined to those of a program on the other side.
+///
+/// It is the first process of a PID namespace, and the kernel kills it when the thread that started it ends. So
+/// neither it nor its children outlive the daemon.
+///
+/// @param name the name for messages
+/// @param harmless the exit statuses that are no failure
+record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
+    private static final System.Logger LOG = System.getLogger(PipedProgram.class.getName());
+    private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    private static final int LONGEST_COMPLAINT = 600;
+    /// The line tells that the program's death is arranged. It gets no input before, so it writes nothing.
+    private static final List<String> BOUND = List.of(
+            "setpriv",
+            "--pdeathsig",
+            "KILL",
+            "unshare",
+            "--pid",
+            "--kill-child",
+            "sh",
+            "-c",
+            "echo; exec \"$@\"",
+            "sh");
+
+    static boolean isInstalled(String name) {
+        return Stream.of(PATH.split(":", -1)).anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
+    }
+
+    /// Returns when both programs have ended.
+    ///
+    /// @param arrived hears the number of bytes of each piece from the other side
+    void run(TransferConnection wire, LongConsumer arrived) throws IOException, InterruptedException {
+        run(wire, arrived, false);
+    }
+
+    /// As [#run(TransferConnection, LongConsumer)], but the wire stays usable if the program fails, unless a disk
+    /// is full.
+    ///
+    /// @return why the program failed; empty if it did not
+    String attempt(TransferConnection wire, LongConsumer arrived) throws IOException, InterruptedException {
+        return run(wire, arrived, true);
+    }
+
+    private String run(TransferConnection wire, LongConsumer arrived, boolean mayFail) throws IOException, InterruptedException {
+        wire.out.flush();
+        List<String> line = new ArrayList<>(BOUND);
+        line.addAll(command);
+        var builder = new ProcessBuilder(line);
+        builder.environment().clear();
+        builder.environment().put("PATH", PATH);
+        Process process = builder.start();
+        List<Thread> threads = new ArrayList<>();
+        try {
+            var complaint = new FutureTask<>(() -> complaint(process.getErrorStream()));
+            var output = new FutureTask<>(() -> send(process.getInputStream(), wire));
+            var input = new FutureTask<>(() -> feed(wire, process, arrived));
+            threads.add(start(complaint));
+            boolean hasStarted = process.getInputStream().read() >= 0;
+            if (hasStarted) {
+                threads.add(start(output));
+                threads.add(start(input));
+            }
+            int status = process.waitFor();
+            String said = complaint.get();
+            String failure = "%s failed with status %d: %s".formatted(name, status, said);
+            if (!hasStarted || (status != 0 && DiskSpacePolicy.isNamedIn(said)) || (!mayFail && !harmless.contains(status))) {
+                throw new IOException(failure);
+            }
+            output.get();
+            wire.out.writeInt(0);
+            wire.out.flush();
+            input.get();
+            return harmless.contains(status) ? "" : failure;
+        } catch (ExecutionException broken) {
+            throw new IOException(String.valueOf(broken.getCause()), broken);
+        } finally {
+            kill(process);
+            threads.forEach(Thread::interrupt);
+        }
+    }
+
+    /// Java's pipes to a process block the thread that carries a virtual one.
+    private static Thread start(Runnable work) {
+        return Thread.ofPlatform().name("volume-copy-pipe").daemon().start(work);
+    }
+
+    /// `unshare` waits for the first process, which ends after all others of its namespace.
+    private static void kill(Process process) throws IOException {
+        SingleUseThread.run(() -> {
+            while (process.isAlive()) {
+                process.children().forEach(ProcessHandle::destroyForcibly);
+                process.onExit()
+                        .completeOnTimeout(process, 50, TimeUnit.MILLISECONDS)
+                        .join();
+            }
+            return process;
+        });
+    }
+
+    private static String complaint(InputStream errors) throws IOException {
+        try (errors) {
+            byte[] first = errors.readNBytes(LONGEST_COMPLAINT);
+            errors.transferTo(OutputStream.nullOutputStream());
+            return TransferConnection.printable(first);
+        }
+    }
+
+    private static boolean send(InputStream output, TransferConnection wire) throws IOException {
+        byte[] piece = new byte[TransferConnection.FRAME_BYTES - 16];
+        try (output) {
+            for (int length = output.read(piece); length > 0; length = output.read(piece)) {
+                wire.out.writeInt(length);
+                wire.out.write(piece, 0, length);
+                wire.out.flush();
+            }
+        }
+        return true;
+    }
+
+    private static boolean feed(TransferConnection wire, Process process, LongConsumer arrived) throws IOException {
+        byte[] piece = new byte[TransferConnection.FRAME_BYTES];
+        OutputStream input = process.getOutputStream();
+        try {
+            for (int length = TransferConnection.length(wire.in, piece.length); length > 0; ) {
+                wire.in.readFully(piece, 0, length);
+                arrived.accept(length);
+                int count = length;
+                ignoringEnd(() -> {
+                    input.write(piece, 0, count);
+                    input.flush();
+                });
+                length = TransferConnection.length(wire.in, piece.length);
+            }
+        } finally {
+            ignoringEnd(input::close);
+        }
+        return true;
+    }
+
+    private interface StdinOperation {
+        void run() throws IOException;
+    }
+
+    /// A program that has stopped reading tells the reason with its status.
+    private static void ignoringEnd(StdinOperation writing) {
+        try {
+            writing.run();
+        } catch (IOException ended) {
+            LOG.log(Level.DEBUG, () -> "program of a copy takes no more input reason=" + ended.getMessage());
+        }
+    }
+}

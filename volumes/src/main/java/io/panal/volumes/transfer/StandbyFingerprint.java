@@ -1,0 +1,54 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.panal.kernel.disk.DurableFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+
+/// The sum of a standby's names and of its files' times, as its last round has left them.
+///
+/// @param place has the copy as `_data`
+record StandbyFingerprint(Path place) {
+    void save() throws IOException {
+        file().write(sum());
+    }
+
+    /// @throws IOException if a file was added, deleted or written to since [#save]
+    void verify() throws IOException {
+        Optional<byte[]> saved = file().read();
+        if (saved.isPresent() && !Arrays.equals(saved.get(), sum())) {
+            throw new IOException(
+                    "something else has changed or deleted its files: restore a backup, or delete %s on its node to use it as it is"
+                            .formatted(file().path()));
+        }
+    }
+
+    /// Returns whether a sum was saved, and no file was added, deleted or written to since.
+    boolean isUnchanged() throws IOException {
+        Optional<byte[]> saved = file().read();
+        return saved.isPresent() && Arrays.equals(saved.get(), sum());
+    }
+
+    private DurableFile file() {
+        return new DurableFile(place.resolve("inventory"));
+    }
+
+    private byte[] sum() throws IOException {
+        Checksum[] total = {Checksum.ZERO};
+        new VolumeTree(place.resolve("_data"), Set.of(Journal.STAGE))
+                .walk(
+                        (path, _) -> {
+                            if (!new String(path, ISO_8859_1).equals(Journal.STAGE)) {
+                                total[0] = total[0].plus(Checksum.of(path));
+                            }
+                        },
+                        Optional.of((path, inode) ->
+                                total[0] = total[0].plus(Checksum.of(path).with(new Checksum(inode.modifiedNanos(), 0)))));
+        return ByteBuffer.allocate(Long.BYTES).putLong(total[0].low()).array();
+    }
+}

@@ -1,0 +1,410 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.OpenFile;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/// One round of one volume on its own node; [Journal] is the other side.
+///
+/// It knows what the standby will have, so a scan needs no response. Each scan writes the contents that have
+/// changed since the one before. Only the names of the last scan count.
+final class StandbyRoundScanner {
+    /// The memory of a name and its file, without the characters of its path.
+    static final long NAME_BYTES = 240;
+    /// The memory that a scan adds for each directory.
+    static final long DIRECTORY_BYTES = 200;
+    /// The memory that a scan adds for each new name of a file.
+    private static final long LINK_BYTES = 80;
+
+    private final Map<String, StandbyPath> names = new HashMap<>();
+    /// The standby's large files by their attributes, which a new name does not change.
+    private final Map<Checksum, StandbyFile> large = new HashMap<>();
+
+    private final Map<Long, StandbyFile> byInode = new HashMap<>();
+    private final OpenFile.FileSystem fileSystem;
+    private final ChecksumStore sums;
+    private final BlockReader blocks;
+    private final PatchSender patches;
+    private final MemoryAccount.Claim memory;
+    /// The memory of the latest scan, whose lists the next one replaces.
+    private long scanBytes;
+
+    private int staged;
+    private int scans;
+    private boolean isPatched;
+
+    /// A file of the standby, as it will be after the changes so far.
+    private static final class StandbyFile {
+        private final int kind;
+        private String path;
+        private long sizeBytes;
+        private Checksum attributes = Checksum.ZERO;
+        private Checksum content = Checksum.ZERO;
+        /// The last scan that has met its original; 0 while it has none.
+        private int scan;
+        /// Its original's ctime, if each change shows in that.
+        private long watchedNanos = Long.MIN_VALUE;
+        /// What a patched file gets at the end.
+        private Optional<Attributes> unfinished = Optional.empty();
+
+        StandbyFile(int kind, String path) {
+            this.kind = kind;
+            this.path = path;
+        }
+
+        boolean isLarge() {
+            return kind == FileEntry.REGULAR && sizeBytes > BlockReader.CHUNK_BYTES;
+        }
+    }
+
+    /// A name that the standby has now.
+    private static final class StandbyPath {
+        private final String path;
+        private final StandbyFile copy;
+        /// The last scan that has met it.
+        private int scan;
+
+        StandbyPath(String path, StandbyFile copy) {
+            this.path = path;
+            this.copy = copy;
+        }
+    }
+
+    private record Directory(String path, Attributes attributes, boolean isNew, boolean isInPlace) {}
+
+    StandbyRoundScanner(OpenFile.FileSystem fileSystem, ChecksumStore sums, BlockReader blocks, MemoryAccount.Claim memory) {
+        this.fileSystem = fileSystem;
+        this.sums = sums;
+        this.blocks = blocks;
+        this.memory = memory;
+        this.patches = new PatchSender(blocks);
+    }
+
+    /// Reads what [Journal#begin] wrote.
+    void begin(DataInputStream in) throws IOException {
+        Map<Long, StandbyFile> theirs = new HashMap<>();
+        while (in.readBoolean()) {
+            FileEntry entry = FileEntry.read(in);
+            memory.take(NAME_BYTES + entry.path().length());
+            StandbyFile copy = theirs.computeIfAbsent(entry.inode(), _ -> new StandbyFile(entry.kind(), entry.path()));
+            copy.sizeBytes = entry.sizeBytes();
+            copy.attributes = entry.metadata().sum();
+            copy.content = entry.content().orElse(Checksum.ZERO);
+            names.put(entry.path(), new StandbyPath(entry.path(), copy));
+            if (copy.isLarge()) {
+                large.put(copy.attributes, copy);
+            }
+        }
+    }
+
+    /// @param responses the standby's, while the tasks run; empty for a tree that holds still
+    Scan scan(VolumeTree tree, DataOutputStream out, Optional<DataInputStream> responses) throws IOException {
+        scans++;
+        memory.recycle(scanBytes);
+        scanBytes = 0;
+        var scan = new Scan(tree, out, responses);
+        try {
+            tree.walk(scan::visit, scans == 1 ? Optional.empty() : Optional.of(scan::glance));
+        } catch (UncheckedIOException failed) {
+            throw Objects.requireNonNull(failed.getCause());
+        }
+        // The files of a volume that was set aside meanwhile would look deleted.
+        tree.take("").close();
+        Change.END.write(out, "");
+        return scan;
+    }
+
+    /// One walk through the volume.
+    final class Scan {
+        private final Map<String, Directory> directories = new LinkedHashMap<>();
+        private final Map<String, StandbyFile> links = new LinkedHashMap<>();
+        private final Set<String> changedDirectories = new HashSet<>();
+        private final VolumeTree tree;
+        private final DataOutputStream out;
+        private final Optional<DataInputStream> responses;
+        private Checksum version = Checksum.ZERO;
+        private boolean isWatched = true;
+        private long entries;
+
+        private Scan(VolumeTree tree, DataOutputStream out, Optional<DataInputStream> responses) {
+            this.tree = tree;
+            this.out = out;
+            this.responses = responses;
+        }
+
+        /// Two scans with the same version show the volume as it was between them. Empty if a file is too young.
+        Optional<Checksum> version() {
+            return isWatched ? Optional.of(version) : Optional.empty();
+        }
+
+        /// Checks that no file has changed since this scan met it.
+        ///
+        /// @throws IOException if one has, so that the scan does not show one moment
+        void requireUnchanged() throws IOException {
+            Checksum[] present = {Checksum.ZERO};
+            BiConsumer<byte[], FileHandle.Inode> add =
+                    (_, inode) -> present[0] = present[0].plus(StableDirectories.version(inode));
+            tree.walk((path, file) -> add.accept(path, file.inode()), Optional.of(add));
+            if (!present[0].equals(version)) {
+                throw new IOException("something on its node still writes to the volume: stop that");
+            }
+        }
+
+        /// Whether the standby is like the volume already.
+        boolean isUnchanged() {
+            return !isPatched && links.isEmpty() && changedDirectories.isEmpty() && entries == names.size();
+        }
+
+        /// A file that has not changed since the scan before takes one system call.
+        private void glance(byte[] bytes, FileHandle.Inode inode) {
+            try {
+                String path = internPath(bytes);
+                StandbyFile copy = byInode.get(inode.number());
+                if (copy != null && copy.watchedNanos == inode.changedNanos()) {
+                    link(path, copy, meet(path, inode));
+                    return;
+                }
+                isWatched = false;
+                Optional<FileHandle> found = tree.find(path);
+                if (found.isPresent()) {
+                    try (FileHandle file = found.get()) {
+                        visit(bytes, file);
+                    }
+                }
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+
+        /// Returns the standby's string for a path if it has one, so that each path is in memory once.
+        private String internPath(byte[] bytes) {
+            String path = new String(bytes, ISO_8859_1);
+            StandbyPath name = names.get(path);
+            return name == null ? path : name.path;
+        }
+
+        private void charge(String path, long entryBytes) throws IOException {
+            long bytes = entryBytes + (names.containsKey(path) ? 0 : path.length());
+            memory.take(bytes);
+            scanBytes += bytes;
+        }
+
+        /// @return what the standby has under this name
+        private Optional<StandbyFile> meet(String path, FileHandle.Inode inode) throws IOException {
+            if (path.equals(Journal.STAGE)) {
+                throw new CopyRefusedException(
+                        "a standby needs the name %s for itself: rename that in the volume".formatted(path));
+            }
+            entries++;
+            version = version.plus(StableDirectories.version(inode));
+            StandbyPath name = names.get(path);
+            if (name == null) {
+                return Optional.empty();
+            }
+            name.scan = scans;
+            return Optional.of(name.copy);
+        }
+
+        private void visit(byte[] bytes, FileHandle file) throws IOException {
+            String path = internPath(bytes);
+            Optional<StandbyFile> present = meet(path, file.inode());
+            if (!file.facts().isDirectory()) {
+                StandbyFile earlier = byInode.get(file.inode().number());
+                link(path, earlier != null && earlier.scan == scans ? earlier : update(file, present), present);
+                return;
+            }
+            isWatched &= FileSyncSource.watch(file, fileSystem);
+            Attributes attributes = Attributes.of(file);
+            charge(path, DIRECTORY_BYTES + attributes.extendedBytes());
+            boolean isNew = present.isEmpty() || present.get().kind != FileEntry.DIRECTORY;
+            directories.put(path, new Directory(path, attributes, isNew, isNew && isInPlace(file)));
+            if (isNew || !present.orElseThrow().attributes.equals(attributes.sum())) {
+                changedDirectories.add(path);
+            }
+        }
+
+        private void link(String path, StandbyFile copy, Optional<StandbyFile> present) throws IOException {
+            copy.scan = scans;
+            if (!present.equals(Optional.of(copy))) {
+                charge(path, LINK_BYTES);
+                links.put(path, copy);
+            }
+        }
+
+        /// Makes a file of the standby equal to this one. Sums decide, so a wrong guess only costs time.
+        private StandbyFile update(FileHandle file, Optional<StandbyFile> present) throws IOException {
+            boolean isFileWatched =
+                    sums.find(file).isPresent() || (responses.isPresent() && FileSyncSource.watch(file, fileSystem));
+            Attributes attributes = Attributes.of(file);
+            Checksum described = attributes.sum();
+            Optional<StandbyFile> guess = Optional.ofNullable(byInode.get(file.inode().number()))
+                    .or(() -> present.filter(copy -> copy.scan == 0))
+                    .or(() -> Optional.ofNullable(large.get(described)).filter(copy -> copy.scan == 0));
+            StandbyFile copy;
+            if (guess.isPresent()
+                    && guess.get().attributes.equals(described)
+                    && hasContent(file, guess.get().content)) {
+                copy = guess.get();
+            } else if (attributes.sizeBytes() > BlockReader.CHUNK_BYTES) {
+                copy = patch(file, attributes, guess.filter(StandbyFile::isLarge));
+            } else {
+                copy = create(file, attributes);
+                if (file.facts().isRegular()) {
+                    Change.PATCH.write(out, copy.path);
+                    copy.content = patches.send(file, _ -> new Checksum[0], (_, _) -> {}, out);
+                }
+                finish(copy.path, attributes, copy.content, out);
+            }
+            isPatched |= !copy.attributes.equals(described);
+            copy.attributes = described;
+            copy.watchedNanos = isFileWatched ? file.inode().changedNanos() : Long.MIN_VALUE;
+            isWatched &= isFileWatched;
+            if (isFileWatched) {
+                sums.remember(file, copy.content);
+            }
+            byInode.put(file.inode().number(), copy);
+            return copy;
+        }
+
+        /// False for a large file whose sum is not known: it is read only once, while it is patched.
+        private boolean hasContent(FileHandle file, Checksum expected) throws IOException {
+            long size = file.facts().sizeBytes();
+            Optional<Checksum> known = file.facts().isRegular() ? sums.find(file) : Optional.of(Checksum.ZERO);
+            if (known.isPresent() || size > BlockReader.CHUNK_BYTES) {
+                return known.equals(Optional.of(expected));
+            }
+            try (OpenFile content = OpenFile.reading(file)) {
+                return blocks.readAll(content, size, (_, _) -> {}).equals(expected);
+            }
+        }
+
+        private StandbyFile create(FileHandle file, Attributes attributes) throws IOException {
+            memory.take(NAME_BYTES);
+            var copy = new StandbyFile(attributes.kind(), nextPath());
+            Change.CREATE.write(out, copy.path);
+            attributes.write(out);
+            out.writeBoolean(isInPlace(file));
+            return copy;
+        }
+
+        /// The sums of the file's blocks from its last reading are the standby's, if they add up to its sum.
+        private StandbyFile patch(FileHandle file, Attributes attributes, Optional<StandbyFile> guess) throws IOException {
+            long size = attributes.sizeBytes();
+            sums.forget(file);
+            try (OpenFile row = sums.row(file)) {
+                boolean isKnown =
+                        guess.isPresent() && sums.total(row, Long.MAX_VALUE).equals(guess.get().content);
+                boolean isAsked = guess.isPresent() && !isKnown && responses.isPresent();
+                StandbyFile copy = isKnown || isAsked ? guess.orElseThrow() : create(file, attributes);
+                stage(copy, out);
+                row.resize(isKnown ? BlockReader.sumBytes(size) : 0);
+                if (isAsked) {
+                    askForSums(copy, row, size);
+                }
+                Change.PATCH.write(out, copy.path);
+                Checksum content = patches.send(
+                        file,
+                        position -> sums.window(row, position, size),
+                        (position, bytes) -> sums.store(row, position, bytes),
+                        out);
+                isPatched |= !content.equals(copy.content);
+                copy.content = content;
+                copy.sizeBytes = size;
+                memory.take(attributes.extendedBytes());
+                copy.unfinished = Optional.of(attributes);
+                return copy;
+            }
+        }
+
+        private void askForSums(StandbyFile copy, OpenFile row, long size) throws IOException {
+            Change.SUMS.write(out, copy.path);
+            out.writeLong(size);
+            out.flush();
+            for (long position = 0; position < size; position += BlockReader.WINDOW_BYTES) {
+                sums.storeWindow(row, position, ChecksumStore.receive(position, size, responses.orElseThrow()));
+            }
+        }
+
+        /// Sends the names that this scan, the last one, has found. It reads nothing of the volume.
+        StandbyCopy.RootDirectory conclude(DataOutputStream to) throws IOException {
+            for (StandbyFile copy : byInode.values()) {
+                if (copy.unfinished.isPresent()) {
+                    finish(copy.path, copy.unfinished.get(), copy.content, to);
+                }
+            }
+            for (var name : names.entrySet()) {
+                if (name.getValue().scan != scans) {
+                    changeName(Change.DELETE, name.getKey(), to);
+                }
+            }
+            for (var directory : directories.entrySet()) {
+                if (directory.getValue().isNew()) {
+                    changeName(Change.CREATE, directory.getKey(), to);
+                    directory.getValue().attributes().write(to);
+                    to.writeBoolean(directory.getValue().isInPlace());
+                }
+            }
+            for (var link : links.entrySet()) {
+                stage(link.getValue(), to);
+                changeName(Change.LINK, link.getKey(), to);
+                FileEntry.writePath(to, link.getValue().path);
+            }
+            for (var directory : directories.entrySet()) {
+                if (changedDirectories.contains(directory.getKey())) {
+                    finish(directory.getKey(), directory.getValue().attributes(), Checksum.ZERO, to);
+                }
+            }
+            Change.END.write(to, "");
+            sums.retain(byInode.keySet());
+            return new StandbyCopy.RootDirectory(
+                    Objects.requireNonNull(directories.get("")).attributes().modifiedNanos(), entries > 1);
+        }
+
+        private void changeName(Change change, String path, DataOutputStream to) throws IOException {
+            change.write(to, path);
+            Directory parent = directories.get(VolumeTree.parent(path));
+            if (parent != null) {
+                changedDirectories.add(parent.path());
+            }
+        }
+    }
+
+    private boolean isInPlace(FileHandle file) throws IOException {
+        return fileSystem == OpenFile.FileSystem.BTRFS && VolumeTree.isInPlace(file);
+    }
+
+    private String nextPath() {
+        staged++;
+        return Journal.STAGE + "/" + staged;
+    }
+
+    private void stage(StandbyFile copy, DataOutputStream out) throws IOException {
+        if (!VolumeTree.parent(copy.path).equals(Journal.STAGE)) {
+            String path = nextPath();
+            Change.LINK.write(out, path);
+            FileEntry.writePath(out, copy.path);
+            copy.path = path;
+        }
+    }
+
+    private static void finish(String path, Attributes attributes, Checksum content, DataOutputStream out)
+            throws IOException {
+        Change.FINISH.write(out, path);
+        attributes.write(out);
+        content.write(out);
+    }
+}

@@ -1,0 +1,324 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.core.text.Printable;
+import io.panal.kernel.memory.MemoryAccount;
+import io.panal.kernel.memory.MemoryOwner;
+import io.panal.kernel.system.BlockOutput;
+import io.panal.kernel.system.HeldLock;
+import io.panal.kernel.system.SingleUseThread;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.lang.System.Logger.Level;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// The connection between the two sides of one pass: a stream of bytes each way, with heartbeats and failures beside.
+///
+/// A frame is a kind, a length and that many bytes. Heartbeats tell a side that works in silence from one that is gone.
+final class TransferConnection {
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
+    static final int FRAME_BYTES = 65536;
+
+    private static final System.Logger LOG = System.getLogger(TransferConnection.class.getName());
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final int DATA = 0;
+    private static final int HEARTBEAT = 1;
+    private static final int DONE = 2;
+    private static final int FAILED = 3;
+    private static final int REFUSED = 4;
+    private static final int LONGEST_MESSAGE = 2000;
+    /// The frames that one side reads, writes and queues at least, its [BlockReader#piece], and its walk's names.
+    private static final int BUFFER_BYTES = 6 * FRAME_BYTES + BlockReader.CHUNK_BYTES;
+
+    private static final int QUEUED_FRAMES_MIN = 2;
+    private static final int QUEUED_FRAMES_MAX = 16;
+
+    final DataInputStream in = new DataInputStream(new FrameInputStream());
+    final DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new FrameOutputStream(), FRAME_BYTES - 5));
+
+    private final DataInputStream source;
+    private final OutputStream sink;
+    private final Closeable connection;
+    private final Duration timeout;
+    private final MemoryOwner owner = MemoryOwner.current();
+    private final ReentrantLock writing = new ReentrantLock();
+    private final AtomicLong sentBytes = new AtomicLong();
+    private final CountDownLatch workEnded = new CountDownLatch(1);
+    private final CompletableFuture<IOException> broken = new CompletableFuture<>();
+    private BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(QUEUED_FRAMES_MIN);
+    private volatile boolean hasHeartbeatFailed;
+
+    /// What one side does in a pass.
+    interface ProtocolHandler {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private TransferConnection(InputStream source, OutputStream sink, Closeable connection, Duration timeout) {
+        this.source = new DataInputStream(source);
+        this.sink = sink;
+        this.connection = connection;
+        this.timeout = timeout;
+    }
+
+    /// @param timeout how long the other side may be silent
+    static TransferConnection over(Socket socket, Duration timeout) throws IOException {
+        socket.setSoTimeout((int) timeout.toMillis());
+        socket.setTcpNoDelay(true);
+        Closeable reset = () -> {
+            // Otherwise TLS would wait for a writer that the other side has blocked.
+            socket.setSoLinger(true, 0);
+            socket.close();
+        };
+        return new TransferConnection(socket.getInputStream(), socket.getOutputStream(), reset, timeout);
+    }
+
+    static TransferConnection over(Pipe.SourceChannel source, Pipe.SinkChannel sink) {
+        Closeable both = () -> {
+            source.close();
+            sink.close();
+        };
+        return new TransferConnection(Channels.newInputStream(source), Channels.newOutputStream(sink), both, TIMEOUT);
+    }
+
+    /// Runs this side's work, and returns only when it has ended. Any failure reaches the other side and closes the
+    /// connection.
+    ///
+    /// The work gets a platform thread: it blocks in system calls, and its programs die with that thread.
+    void run(ProtocolHandler work) throws IOException, InterruptedException {
+        try (var buffers = MemoryAccount.OF_DAEMON.open(owner, "the copy");
+                var readAhead = MemoryAccount.OF_DAEMON.open(MemoryOwner.CACHES, "the copy")) {
+            if (readAhead.tryTake((long) (QUEUED_FRAMES_MAX - QUEUED_FRAMES_MIN) * FRAME_BYTES)) {
+                received = new ArrayBlockingQueue<>(QUEUED_FRAMES_MAX);
+            }
+            runOnThreads(() -> {
+                buffers.take(BUFFER_BYTES);
+                work.run();
+            });
+        }
+    }
+
+    private void runOnThreads(ProtocolHandler work) throws IOException, InterruptedException {
+        var failure = new CompletableFuture<Throwable>();
+        Thread worker = Thread.ofPlatform()
+                .name("volume-copy")
+                .daemon()
+                .start(() -> owner.bind().run(() -> attempt(work, failure)));
+        Thread reader = Thread.ofVirtual().name("volume-copy-reader").start(() -> read(worker));
+        Thread.ofVirtual().name("volume-copy-heartbeat").start(() -> beat(failure));
+        boolean isClean = false;
+        try {
+            worker.join();
+            boolean hasPeerEnded = reader.join(CLOSE_TIMEOUT);
+            isClean = hasPeerEnded && !failure.isDone() && !broken.isDone();
+            switch (failure.getNow(null)) {
+                case null -> {}
+                case RuntimeException bug -> throw bug;
+                case Error bug -> throw bug;
+                case IOException io -> throw io;
+                case Throwable other -> throw new IOException("the copy was interrupted", other);
+            }
+        } finally {
+            if (!isClean) {
+                disconnect();
+                reader.interrupt();
+                worker.interrupt();
+                SingleUseThread.awaitEnd(worker);
+            }
+        }
+    }
+
+    private void attempt(ProtocolHandler work, CompletableFuture<Throwable> failure) {
+        try {
+            work.run();
+            out.flush();
+        } catch (CopyRefusedException | RuntimeException | Error thrown) {
+            failure.complete(thrown);
+        } catch (IOException | InterruptedException thrown) {
+            // After the connection has broken, the work's own failure is only a consequence.
+            failure.complete(broken.isDone() ? broken.resultNow() : thrown);
+        } finally {
+            workEnded.countDown();
+            received.clear();
+        }
+    }
+
+    /// Sends heartbeats while the work runs, and then its result.
+    private void beat(CompletableFuture<Throwable> failure) {
+        try {
+            while (!workEnded.await(timeout.toMillis() / 10, TimeUnit.MILLISECONDS)) {
+                send(HEARTBEAT, new byte[0], 0, 0);
+            }
+            Throwable thrown = failure.getNow(null);
+            String text = thrown == null ? "" : String.valueOf(thrown.getMessage());
+            byte[] message = text.getBytes(UTF_8);
+            int kind = thrown == null ? DONE : thrown instanceof CopyRefusedException ? REFUSED : FAILED;
+            send(kind, message, 0, Math.min(message.length, LONGEST_MESSAGE));
+        } catch (IOException | InterruptedException over) {
+            hasHeartbeatFailed = true;
+            LOG.log(Level.DEBUG, () -> "heartbeats of a copy ended reason=" + over.getMessage());
+        }
+    }
+
+    private void read(Thread worker) {
+        try {
+            for (int kind = DATA; kind != DONE; ) {
+                kind = source.readUnsignedByte();
+                byte[] bytes = bytes(source, FRAME_BYTES);
+                switch (kind) {
+                    case DATA -> deliver(bytes);
+                    case DONE -> deliver(new byte[0]);
+                    case HEARTBEAT -> {}
+                    case REFUSED -> throw new CopyRefusedException(printable(bytes));
+                    case FAILED -> throw new PeerFailure(printable(bytes));
+                    default -> throw new IOException("the other node does not speak the protocol of volume copies");
+                }
+            }
+        } catch (IOException | InterruptedException thrown) {
+            broken.complete(explained(thrown));
+            disconnect();
+            worker.interrupt();
+        }
+    }
+
+    private void deliver(byte[] bytes) throws IOException, InterruptedException {
+        // After the work's end the rest is dropped, so that the other side gets as far as our result.
+        for (boolean isTaken = false; !isTaken && workEnded.getCount() > 0; ) {
+            isTaken = received.offer(bytes, 1, TimeUnit.SECONDS);
+            if (!isTaken && hasHeartbeatFailed) {
+                // Work that waits reads nothing, so the end of the stream would never be reached.
+                throw new EOFException();
+            }
+        }
+    }
+
+    private IOException explained(Exception thrown) {
+        return switch (thrown) {
+            case CopyRefusedException refused -> refused;
+            case PeerFailure failure -> failure;
+            case SocketTimeoutException _ ->
+                new IOException("the other node sent nothing for %d s".formatted(timeout.toSeconds()), thrown);
+            case EOFException _ -> new IOException("the other node closed the connection", thrown);
+            default -> new IOException("the connection to the other node broke: " + thrown.getMessage(), thrown);
+        };
+    }
+
+    private static final class PeerFailure extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        PeerFailure(String message) {
+            super(message);
+        }
+    }
+
+    private void disconnect() {
+        try {
+            connection.close();
+        } catch (IOException closed) {
+            LOG.log(Level.DEBUG, () -> "connection of a copy was closed before reason=" + closed.getMessage());
+        }
+    }
+
+    private void send(int kind, byte[] bytes, int start, int length) throws IOException {
+        ByteBuffer frame = ByteBuffer.allocate(5 + length);
+        frame.put((byte) kind).putInt(length).put(bytes, start, length);
+        try (var _ = HeldLock.lock(writing)) {
+            sink.write(frame.array());
+            sink.flush();
+            sentBytes.addAndGet(length);
+        }
+    }
+
+    long sentBytes() {
+        return sentBytes.get();
+    }
+
+    /// Reads what [#write] wrote.
+    static byte[] bytes(DataInputStream in, int limit) throws IOException {
+        byte[] bytes = new byte[length(in, limit)];
+        in.readFully(bytes);
+        return bytes;
+    }
+
+    static int length(DataInputStream in, int limit) throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > limit) {
+            throw new IOException("the other node announced %d bytes where %d are allowed".formatted(length, limit));
+        }
+        return length;
+    }
+
+    static void write(DataOutputStream out, byte[] bytes) throws IOException {
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    /// A stranger's bytes as one line of a message.
+    static String printable(byte[] bytes) {
+        return Printable.line(new String(bytes, UTF_8).strip());
+    }
+
+    private final class FrameOutputStream extends BlockOutput {
+
+        @Override
+        public void write(byte[] bytes, int start, int length) throws IOException {
+            try {
+                for (int done = 0; done < length; done += FRAME_BYTES) {
+                    send(DATA, bytes, start + done, Math.min(FRAME_BYTES, length - done));
+                }
+            } catch (IOException closed) {
+                // The reader learns the reason, which the other side may have sent before it closed.
+                throw broken.copy()
+                        .completeOnTimeout(explained(closed), 1, TimeUnit.SECONDS)
+                        .join();
+            }
+        }
+    }
+
+    private final class FrameInputStream extends InputStream {
+        private ByteBuffer rest = ByteBuffer.allocate(0);
+
+        @Override
+        public int read() throws IOException {
+            return filled().get() & 0xff;
+        }
+
+        @Override
+        public int read(byte[] bytes, int start, int length) throws IOException {
+            int count = length == 0 ? 0 : Math.min(length, filled().remaining());
+            rest.get(bytes, start, count);
+            return count;
+        }
+
+        private ByteBuffer filled() throws IOException {
+            try {
+                rest = rest.hasRemaining() ? rest : ByteBuffer.wrap(received.take());
+            } catch (InterruptedException _) {
+                throw new InterruptedIOException("the copy was interrupted");
+            }
+            if (!rest.hasRemaining()) {
+                throw new EOFException("the other node ended the copy too early");
+            }
+            return rest;
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.images.archive.ListBudget;
+import io.panal.kernel.system.Btrfs;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.KernelException;
+import io.panal.kernel.system.OpenFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/// The files of a volume or of its copy. No path through it follows a link. Each character of a path is a byte.
+///
+/// @param skipped directories whose content no walk visits
+record VolumeTree(Path top, Set<String> skipped) {
+    /// The memory that it takes to remember a file with several names.
+    static final int LINKED_BYTES = 112;
+
+    private static final int DEEPEST = 128;
+
+    VolumeTree(Path top) {
+        this(top, Set.of());
+    }
+
+    interface Visitor {
+        void visit(byte[] path, FileHandle file) throws IOException;
+    }
+
+    /// Finds the sum of a regular file's content.
+    interface ContentHasher {
+        Checksum of(FileHandle file) throws IOException;
+    }
+
+    /// @return the bytes that the files take on the disk
+    /// @throws CopyRefusedException if the tree contains what no copy would keep
+    long walk(Visitor visitor) throws IOException {
+        return walk(visitor, Optional.empty());
+    }
+
+    /// @param files as in [FileTrees#walkUnordered]; what it gets is neither checked nor counted
+    long walk(Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files) throws IOException {
+        long[] device = {0};
+        long[] bytes = {0};
+        FileTrees.walkUnordered(
+                top.toString().getBytes(UTF_8),
+                (path, file) -> {
+                    BlockReader.checkInterrupt();
+                    device[0] = path.length == 0 ? file.inode().device() : device[0];
+                    if (file.facts().isDirectory() && file.inode().device() != device[0]) {
+                        throw new CopyRefusedException(
+                                "%s in the volume is a nested subvolume or a mount: replace it with a plain directory"
+                                        .formatted(TransferConnection.printable(path)));
+                    }
+                    if (path.length > FileEntry.LONGEST_PATH || (path.length > DEEPEST && depth(path) >= DEEPEST)) {
+                        throw new CopyRefusedException(
+                                "the volume has a path of more than %d levels or %d bytes, %.80s...: move or delete it"
+                                        .formatted(DEEPEST, FileEntry.LONGEST_PATH, TransferConnection.printable(path)));
+                    }
+                    int names = file.facts().isDirectory()
+                            ? 1
+                            : Math.max(1, file.inode().links());
+                    bytes[0] += file.inode().allocatedBytes() / names;
+                    visitor.visit(path, file);
+                    return skipped.isEmpty()
+                            || !file.facts().isDirectory()
+                            || !skipped.contains(new String(path, ISO_8859_1));
+                },
+                files);
+        return bytes[0];
+    }
+
+    private static long depth(byte[] path) {
+        return new String(path, ISO_8859_1).chars().filter(each -> each == '/').count();
+    }
+
+    /// The sum of all names with their metadata and contents, and of which names share a file.
+    Checksum sum(ContentHasher contents) throws IOException {
+        try (var budget = new ListBudget()) {
+            return sum(contents, budget);
+        }
+    }
+
+    private Checksum sum(ContentHasher contents, ListBudget budget) throws IOException {
+        record HardLinks(int count, Checksum sum) {}
+        Map<Long, HardLinks> linked = new HashMap<>();
+        Checksum[] total = {Checksum.ZERO};
+        walk((path, file) -> {
+            Checksum sum = sumOf(path, file, contents);
+            total[0] = total[0].plus(sum);
+            if (!file.facts().isDirectory() && file.inode().links() > 1) {
+                budget.spendBytes(linked.containsKey(file.inode().number()) ? 0 : LINKED_BYTES);
+                linked.merge(
+                        file.inode().number(),
+                        new HardLinks(1, FileEntry.Metadata.of(path, file).sum()),
+                        (one, other) -> new HardLinks(one.count() + 1, one.sum().plus(other.sum())));
+            }
+        });
+        // A file's other names may be outside the volume.
+        return linked.values().stream()
+                .filter(names -> names.count() > 1)
+                .map(names -> names.sum().with(Checksum.ZERO))
+                .reduce(total[0], Checksum::plus);
+    }
+
+    /// The sum of one name with its metadata and content.
+    static Checksum sumOf(byte[] path, FileHandle file, ContentHasher contents) throws IOException {
+        Checksum metadata = FileEntry.Metadata.of(path, file).sum();
+        return file.facts().isRegular() ? metadata.with(contents.of(file)) : metadata;
+    }
+
+    /// @return empty also if a directory of the path is a link, or no directory
+    Optional<FileHandle> find(String path) throws IOException {
+        try (FileHandle start = FileHandle.of(top.toString().getBytes(UTF_8))) {
+            return Optional.of(start.below((path.isEmpty() ? "." : path).getBytes(ISO_8859_1)));
+        } catch (KernelException refused) {
+            if (refused.error() != KernelException.ENOTDIR && refused.error() != KernelException.ELOOP) {
+                refused.unless(KernelException.ENOENT);
+            }
+            return Optional.empty();
+        }
+    }
+
+    FileHandle take(String path) throws IOException {
+        return find(path).orElseThrow(() -> new IOException("the copy has no " + FileEntry.shown(path)));
+    }
+
+    void create(String path, boolean isDirectory) throws IOException {
+        try (FileHandle parent = take(parent(path));
+                OpenFile open = OpenFile.reading(parent)) {
+            open.create(name(path).getBytes(ISO_8859_1), isDirectory);
+        }
+    }
+
+    /// Creates an empty file of any kind, for its owner only.
+    void create(String path, Attributes like) throws IOException {
+        byte[] name = name(path).getBytes(ISO_8859_1);
+        try (FileHandle parent = take(parent(path))) {
+            switch (like.kind()) {
+                case FileEntry.DIRECTORY -> create(path, true);
+                case FileEntry.LINK -> parent.createSymbolicLink(name, like.link().getBytes(ISO_8859_1));
+                default ->
+                    parent.createNode(
+                            name,
+                            like.kind() | 0600,
+                            like.device().major(),
+                            like.device().minor());
+            }
+        }
+    }
+
+    void link(String path, FileHandle file) throws IOException {
+        try (FileHandle parent = take(parent(path))) {
+            parent.createHardLink(name(path).getBytes(ISO_8859_1), file);
+        }
+    }
+
+    void delete(String path) throws IOException {
+        try (FileHandle parent = take(parent(path))) {
+            FileTrees.delete((parent.path() + "/" + name(path)).getBytes(ISO_8859_1));
+        }
+    }
+
+    static String parent(String path) {
+        return path.substring(0, Math.max(0, path.lastIndexOf('/')));
+    }
+
+    private static String name(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    OpenFile.FileSystem fileSystem() throws IOException {
+        try (OpenFile open = OpenFile.directory(top)) {
+            return open.fileSystem();
+        }
+    }
+
+    /// Whether a file on btrfs has the `C` attribute.
+    static boolean isInPlace(FileHandle file) throws IOException {
+        if (!file.facts().isRegular() && !file.facts().isDirectory()) {
+            return false;
+        }
+        try (OpenFile open = OpenFile.reading(file)) {
+            return Btrfs.isInPlace(open);
+        }
+    }
+}

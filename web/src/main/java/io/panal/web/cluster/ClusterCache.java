@@ -1,0 +1,151 @@
+package io.panal.web.cluster;
+
+import io.panal.client.json.JsonObject;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
+
+/// What a manager has answered so far, and its picture. Only the services that have changed are drawn again.
+final class ClusterCache {
+    /// The most crashes that are counted for one slot; more are told as "at least".
+    private static final int MOST_CRASHES = 100;
+
+    private final Map<String, JsonObject> services = new LinkedHashMap<>();
+    private final Map<String, List<ListedTask>> tasks = new HashMap<>();
+    private final Map<String, RenderedService> drawn = new HashMap<>();
+    private Map<String, ObjectNode> nodes = Map.of();
+    private Map<String, ObjectNode> networks = Map.of();
+    private DownNodes down = DownNodes.NONE;
+
+    private record RenderedService(ObjectNode service, Map<String, ObjectNode> tasks, Map<String, ObjectNode> failures) {}
+
+    boolean hasService(String id) {
+        return services.containsKey(id);
+    }
+
+    /// As of the last sighting.
+    boolean isCrashing(String service) {
+        RenderedService drawing = drawn.get(service);
+        return drawing != null
+                && drawing.service().path("condition").asString().equals(ServiceCondition.CRASHING.word());
+    }
+
+    /// @return the services that were not known before
+    Set<String> accept(ListQuery question, List<JsonObject> response) {
+        switch (question.part()) {
+            case NODES -> acceptNodes(question, response);
+            case NETWORKS -> {
+                networks = PictureJson.networks(response);
+                drawn.clear();
+            }
+            case TASKS -> acceptTasks(question, response);
+            case SERVICES -> {
+                return acceptServices(question, response);
+            }
+        }
+        return Set.of();
+    }
+
+    private void acceptNodes(ListQuery question, List<JsonObject> response) {
+        Map<String, ObjectNode> next = new LinkedHashMap<>(question instanceof ListQuery.All ? Map.of() : nodes);
+        next.putAll(PictureJson.nodes(response));
+        nodes = next;
+        DownNodes before = down;
+        down = DownNodes.of(nodes.values());
+        if (!down.equals(before)) {
+            drawn.clear();
+        }
+    }
+
+    private void acceptTasks(ListQuery question, List<JsonObject> response) {
+        Map<String, List<ListedTask>> listed =
+                response.stream().map(ListedTask::of).collect(Collectors.groupingBy(ListedTask::service));
+        Set<String> covered = covered(question, tasks.keySet());
+        covered.addAll(listed.keySet());
+        for (String service : covered) {
+            List<ListedTask> serviceTasks = withForgottenCrashes(service, listed.getOrDefault(service, List.of()));
+            if (!serviceTasks.equals(
+                    serviceTasks.isEmpty() ? tasks.remove(service) : tasks.put(service, serviceTasks))) {
+                drawn.remove(service);
+            }
+        }
+    }
+
+    /// Docker does not count a loop's crashes, and keeps only the last few, so the copy keeps those that it has
+    /// seen.
+    private List<ListedTask> withForgottenCrashes(String service, List<ListedTask> listed) {
+        Set<String> ids = listed.stream().map(ListedTask::id).collect(Collectors.toSet());
+        Stream<ListedTask> forgotten = tasks.getOrDefault(service, List.of()).stream()
+                .filter(task -> !task.isDesired() && !ids.contains(task.id()));
+        List<ListedTask> known = Stream.concat(listed.stream(), forgotten).toList();
+        if (known.size() == listed.size()) {
+            return listed;
+        }
+        Stream<ListedTask> kept = TaskSlot.of(services.getOrDefault(service, JsonObject.empty()), known).stream()
+                .filter(slot -> slot.head().isDesired() && !slot.isCounted())
+                .flatMap(slot -> slot.crashed().stream().limit(MOST_CRASHES))
+                .filter(task -> !ids.contains(task.id()));
+        return Stream.concat(listed.stream(), kept).toList();
+    }
+
+    private Set<String> acceptServices(ListQuery question, List<JsonObject> response) {
+        Set<String> gone = covered(question, services.keySet());
+        Set<String> added = new HashSet<>();
+        for (JsonObject service : response) {
+            String id = service.text("ID");
+            gone.remove(id);
+            drawn.remove(id);
+            if (services.put(id, service) == null) {
+                added.add(id);
+            }
+        }
+        services.keySet().removeAll(gone);
+        tasks.keySet().removeAll(gone);
+        drawn.keySet().removeAll(gone);
+        return added;
+    }
+
+    /// The services about which the answer tells everything.
+    private static Set<String> covered(ListQuery question, Set<String> all) {
+        return new HashSet<>(question instanceof ListQuery.OfServices some ? some.services() : all);
+    }
+
+    ClusterObservation sighting(Instant now) {
+        // A crash loop ends, and a failure is forgotten, without an event.
+        drawn.values().removeIf(each -> each.service().hasNonNull("failures"));
+        Map<String, ObjectNode> allServices = new LinkedHashMap<>();
+        Map<String, ObjectNode> allTasks = new LinkedHashMap<>();
+        Map<String, ObjectNode> failures = new LinkedHashMap<>();
+        services.forEach((id, service) -> {
+            RenderedService drawing = drawn.computeIfAbsent(id, _ -> draw(service, tasks.getOrDefault(id, List.of()), now));
+            allServices.put(id, drawing.service());
+            allTasks.putAll(drawing.tasks());
+            failures.putAll(drawing.failures());
+        });
+        var parts = Map.of(
+                PicturePart.NODES, nodes,
+                PicturePart.SERVICES, allServices,
+                PicturePart.TASKS, allTasks,
+                PicturePart.NETWORKS, networks);
+        return new ClusterObservation(new Picture(parts, Optional.empty()), failures);
+    }
+
+    private RenderedService draw(JsonObject service, List<ListedTask> serviceTasks, Instant now) {
+        Map<String, ObjectNode> failures = new LinkedHashMap<>();
+        serviceTasks.stream()
+                .filter(ListedTask::hasFailed)
+                .forEach(task -> failures.put(task.id(), PictureJson.task(task, down)));
+        return new RenderedService(
+                PictureJson.service(service, new ServiceHealth(service, serviceTasks, down, now), networks),
+                PictureJson.tasks(service, serviceTasks, down),
+                failures);
+    }
+}

@@ -1,0 +1,162 @@
+package io.panal.web.cluster;
+
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.engine.Response;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The connections to one manager: one for its events, and one for each list. Use it in one thread; no method blocks.
+///
+/// Its requests name no version of the API, because asking for one would take another answer's time.
+final class ManagerConnection implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(ManagerConnection.class.getName());
+
+    /// Docker has no events of type `task` and sends none. Panal sends them if a client asks for this type.
+    private static final RequestPath EVENTS = RequestPath.of(Operation.SYSTEM_EVENTS)
+            .filters(Map.of("type", List.of("node", "service", "network", "task")));
+
+    private final DaemonAddress manager;
+    private final BiConsumer<ManagerConnection, Notification> told;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Map<PicturePart, BlockingQueue<ListQuery>> questions = Stream.of(PicturePart.values())
+            .collect(Collectors.toUnmodifiableMap(part -> part, _ -> new LinkedBlockingQueue<>()));
+    private Optional<Future<?>> listening = Optional.empty();
+
+    sealed interface Notification {
+        /// No event is missed from now on.
+        record Listening(boolean isPanal) implements Notification {}
+
+        /// @param service the id of the service or of the task's service; otherwise empty
+        record Changed(PicturePart part, String service) implements Notification {}
+
+        record ListReceived(ListQuery question, List<JsonObject> response) implements Notification {}
+
+        /// One of the services has been removed.
+        record ServiceNotFound(ListQuery.OfServices question) implements Notification {}
+
+        /// @param failure the failure, with a message for the user
+        record Lost(IOException failure) implements Notification {}
+    }
+
+    /// @param told is called on other threads, also shortly after [#close]
+    ManagerConnection(DaemonAddress manager, BiConsumer<ManagerConnection, Notification> told) {
+        this.manager = manager;
+        this.told = told;
+        questions.values().forEach(waiting -> threads.execute(() -> respond(waiting)));
+    }
+
+    /// Checks that a manager answers for its cluster.
+    ///
+    /// @throws IOException if it does not, with a message for the user
+    static DaemonAddress probed(DaemonAddress manager) throws IOException {
+        try (var connection = new HttpConnection(manager)) {
+            get(connection, new ListQuery.ManagerNodes().path()).body().readAllBytes();
+        }
+        return manager;
+    }
+
+    private static Response get(HttpConnection connection, RequestPath path) throws IOException {
+        return EngineClient.checked(connection.send("GET", path.toString(), "", new byte[0]));
+    }
+
+    DaemonAddress manager() {
+        return manager;
+    }
+
+    void ask(ListQuery question) {
+        Optional.ofNullable(questions.get(question.part())).orElseThrow().add(question);
+    }
+
+    /// Opens the stream of events. A former one ends when this one is open.
+    void listen() {
+        Optional<Future<?>> previous = listening;
+        listening = Optional.of(threads.submit(() -> listen(previous)));
+    }
+
+    private void listen(Optional<Future<?>> previous) {
+        try (var connection = new HttpConnection(manager)) {
+            Response stream = get(connection, EVENTS);
+            told.accept(
+                    this,
+                    new Notification.Listening(
+                            stream.headers().getOrDefault("server", "").startsWith("Panal/")));
+            previous.ifPresent(other -> other.cancel(true));
+            Json.Sequence events = Json.sequence(stream.body());
+            for (Object event = events.next(); event != null; event = events.next()) {
+                change(JsonObject.of(event)).ifPresent(change -> told.accept(this, change));
+            }
+            lose(new IOException("the manager has ended its events"));
+        } catch (IOException lost) {
+            lose(lost);
+        }
+    }
+
+    private static Optional<Notification> change(JsonObject event) {
+        boolean isAttachment = List.of("connect", "disconnect").contains(event.text("Action"));
+        return switch (event.text("Type")) {
+            case "node" -> Optional.of(new Notification.Changed(PicturePart.NODES, ""));
+            case "service" -> Optional.of(new Notification.Changed(PicturePart.SERVICES, event.text("Actor.ID")));
+            case "task" -> Optional.of(new Notification.Changed(PicturePart.TASKS, event.text("Actor.Attributes.service")));
+            case "network" -> isAttachment ? Optional.empty() : Optional.of(new Notification.Changed(PicturePart.NETWORKS, ""));
+            default -> Optional.empty();
+        };
+    }
+
+    private void respond(BlockingQueue<ListQuery> waiting) {
+        try (var connection = new HttpConnection(manager)) {
+            while (true) {
+                told.accept(this, respond(connection, waiting.take()));
+            }
+        } catch (IOException lost) {
+            lose(lost);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static Notification respond(HttpConnection connection, ListQuery question) throws IOException {
+        try {
+            return new Notification.ListReceived(
+                    question,
+                    JsonObject.list(
+                            Json.read(get(connection, question.path()).body().readAllBytes())));
+        } catch (RefusedException refused) {
+            if (refused.isNotFound() && question instanceof ListQuery.OfServices some) {
+                return new Notification.ServiceNotFound(some);
+            }
+            throw refused;
+        }
+    }
+
+    private void lose(IOException failure) {
+        LOG.log(Level.DEBUG, () -> "connection to manager ended reason=%s".formatted(failure.getMessage()));
+        if (!Thread.currentThread().isInterrupted()) {
+            told.accept(this, new Notification.Lost(failure));
+        }
+    }
+
+    @Override
+    public void close() {
+        // Interrupting a read closes its connection.
+        threads.shutdownNow();
+    }
+}

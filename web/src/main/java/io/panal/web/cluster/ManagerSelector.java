@@ -1,0 +1,93 @@
+package io.panal.web.cluster;
+
+import io.panal.client.engine.DaemonAddress;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// A cluster's managers, of which any may answer.
+public final class ManagerSelector implements AutoCloseable {
+    /// A manager that is slower than this counts as gone.
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final AddressSource places;
+    private final ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor();
+    private volatile Optional<DaemonAddress> preferred = Optional.empty();
+
+    /// The current addresses of a cluster's managers. There may be other nodes among them, which refuse.
+    @FunctionalInterface
+    public interface AddressSource {
+        List<DaemonAddress> now() throws IOException;
+    }
+
+    /// @param places current addresses; called by several threads
+    public ManagerSelector(AddressSource places) {
+        this.places = places;
+    }
+
+    /// @param manager a manager that is known to answer at present
+    void prefer(Optional<DaemonAddress> manager) {
+        preferred = manager;
+    }
+
+    /// A manager that answers, or the only one.
+    ///
+    /// @throws IOException if none answers, with an error of one of them; its message is empty if there are no
+    /// managers
+    public DaemonAddress answering() throws IOException {
+        Optional<DaemonAddress> good = preferred;
+        if (good.isPresent()) {
+            return good.get();
+        }
+        List<DaemonAddress> known = places.now();
+        return known.size() == 1 ? known.getFirst() : probed();
+    }
+
+    /// Asks all, and returns the first that answers.
+    DaemonAddress probed() throws IOException {
+        List<DaemonAddress> known = places.now();
+        if (known.isEmpty()) {
+            throw new IOException("");
+        }
+        List<Callable<DaemonAddress>> probes = known.stream()
+                .<Callable<DaemonAddress>>map(manager -> () -> ManagerConnection.probed(manager))
+                .toList();
+        try {
+            return asking.invokeAny(probes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException refused) {
+            throw failure(refused);
+        } catch (TimeoutException _) {
+            throw new IOException("no response within %d seconds".formatted(TIMEOUT.toSeconds()));
+        } catch (RejectedExecutionException closed) {
+            throw new IOException("the cluster is no longer watched", closed);
+        } catch (InterruptedException _) {
+            throw interrupted();
+        }
+    }
+
+    private static IOException failure(ExecutionException refused) {
+        if (refused.getCause() instanceof IOException cause) {
+            return cause;
+        }
+        throw new IllegalStateException(refused.getCause());
+    }
+
+    private static InterruptedIOException interrupted() {
+        Thread.currentThread().interrupt();
+        return new InterruptedIOException("interrupted while asking a manager");
+    }
+
+    @Override
+    public void close() {
+        asking.shutdownNow();
+    }
+}

@@ -1,0 +1,101 @@
+package io.panal.web.cluster;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// What must be read again of one list. One question is under way at a time, so answers come in order.
+final class RefreshBacklog {
+    /// More ids make too long a request.
+    private static final int MOST_NAMED = 50;
+
+    private final PicturePart part;
+    private final Set<String> services = new HashSet<>();
+    private boolean isAll;
+    private boolean isUrgent;
+    private Optional<Duration> dueSince = Optional.empty();
+    private Optional<InFlightRequest> open = Optional.empty();
+    private Optional<Duration> readAt = Optional.empty();
+    private Duration took = Duration.ZERO;
+
+    private record InFlightRequest(Duration at, Duration dueSince) {}
+
+    RefreshBacklog(PicturePart part) {
+        this.part = part;
+    }
+
+    void addAll(Duration now) {
+        isAll = true;
+        isUrgent = true;
+        dueSince = Optional.of(dueSince.orElse(now));
+    }
+
+    void add(String service, Duration now) {
+        isUrgent = true;
+        addLater(service, now);
+    }
+
+    void addLater(String service, Duration now) {
+        services.add(service);
+        dueSince = Optional.of(dueSince.orElse(now));
+    }
+
+    void forget(Predicate<String> isGone) {
+        services.removeIf(isGone);
+        dueSince = isAll || !services.isEmpty() ? dueSince : Optional.empty();
+    }
+
+    boolean isDue() {
+        return dueSince.isPresent();
+    }
+
+    boolean isUrgent() {
+        return isDue() && isUrgent;
+    }
+
+    /// What is due; of nodes at least the managers. Whatever is added from now on needs another question.
+    ListQuery ask(Duration now) {
+        ListQuery question;
+        if (isAll || services.size() > MOST_NAMED) {
+            question = new ListQuery.All(part);
+        } else {
+            question =
+                    part == PicturePart.NODES ? new ListQuery.ManagerNodes() : new ListQuery.OfServices(part, services);
+        }
+        open = Optional.of(new InFlightRequest(now, dueSince.orElse(now)));
+        services.clear();
+        isAll = false;
+        isUrgent = false;
+        dueSince = Optional.empty();
+        return question;
+    }
+
+    void answered(Duration now) {
+        Duration began = open.orElseThrow().at();
+        readAt = Optional.of(began);
+        took = now.minus(began);
+        open = Optional.empty();
+    }
+
+    /// When the question that is under way was asked.
+    Optional<Duration> askedAt() {
+        return open.map(InFlightRequest::at);
+    }
+
+    /// When the last question that has its answer was asked.
+    Optional<Duration> readAt() {
+        return readAt;
+    }
+
+    /// How long the last answer took.
+    Duration took() {
+        return took;
+    }
+
+    /// When the oldest change became known that no answer contains yet.
+    Optional<Duration> behindSince() {
+        return open.map(InFlightRequest::dueSince).or(() -> dueSince);
+    }
+}

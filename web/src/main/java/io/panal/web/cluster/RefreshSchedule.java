@@ -1,0 +1,160 @@
+package io.panal.web.cluster;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Decides what to ask one manager and when, and knows how old the answers are. All times count from the same
+/// arbitrary start.
+///
+/// It asks for the managers every two seconds, and for everything else after an event. Docker has no events for
+/// tasks, so
+/// there it asks for all tasks up to five times a second.
+final class RefreshSchedule {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration EVENT_DELAY = Duration.ofMillis(100);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+
+    private final Map<PicturePart, RefreshBacklog> backlogs = new EnumMap<>(PicturePart.class);
+    private boolean hasTaskEvents;
+
+    /// The events flow from now on. Anything may have changed before.
+    void begin(boolean isPanal, Duration now) {
+        hasTaskEvents |= isPanal;
+        for (PicturePart part : PicturePart.values()) {
+            backlog(part).addAll(now);
+        }
+    }
+
+    private RefreshBacklog backlog(PicturePart part) {
+        return backlogs.computeIfAbsent(part, RefreshBacklog::new);
+    }
+
+    /// @param service the service that has changed, or whose task has
+    void hear(PicturePart part, String service, Duration now) {
+        // A proxy may hide the engine's name.
+        hasTaskEvents |= part == PicturePart.TASKS;
+        add(part, service, now);
+    }
+
+    /// A task of a service in a crash loop has changed. These never rest, so they are read every two seconds.
+    void hearOfLoop(String service, Duration now) {
+        backlog(PicturePart.TASKS).addLater(service, now);
+    }
+
+    /// @param service empty for the whole list
+    void add(PicturePart part, String service, Duration now) {
+        if (service.isEmpty()) {
+            backlog(part).addAll(now);
+        } else {
+            backlog(part).add(service, now);
+        }
+    }
+
+    /// Whether each list has been read.
+    boolean isComplete() {
+        return List.of(PicturePart.values()).stream()
+                .allMatch(part -> backlog(part).readAt().isPresent());
+    }
+
+    /// Whether each list has answered a question from after this time.
+    boolean hasRead(Duration time) {
+        return isComplete()
+                && backlogs.values().stream()
+                        .allMatch(backlog -> backlog.readAt().orElseThrow().compareTo(time) >= 0);
+    }
+
+    /// The questions whose time has come; they count as asked.
+    ///
+    /// @param isKnown whether a service with this id is known; the engine refuses to list the tasks of a removed
+    ///     service
+    List<ListQuery> ask(Duration now, boolean isWatched, Predicate<String> isKnown) {
+        if (isComplete()) {
+            backlog(PicturePart.TASKS).forget(isKnown.negate());
+        }
+        List<ListQuery> questions = new ArrayList<>();
+        for (PicturePart part : PicturePart.values()) {
+            if (next(part, now, isWatched).filter(at -> at.compareTo(now) <= 0).isPresent()) {
+                if (isPolled(part)) {
+                    backlog(part).addAll(now);
+                }
+                questions.add(backlog(part).ask(now));
+            }
+        }
+        return questions;
+    }
+
+    void answered(ListQuery question, Duration now) {
+        backlog(question.part()).answered(now);
+    }
+
+    /// When to ask next, unless an event or an answer comes first.
+    Optional<Duration> next(Duration now, boolean isWatched) {
+        return backlogs.keySet().stream()
+                .flatMap(part -> next(part, now, isWatched).stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    private Optional<Duration> next(PicturePart part, Duration now, boolean isWatched) {
+        RefreshBacklog backlog = backlog(part);
+        if (backlog.askedAt().isPresent()) {
+            return Optional.empty();
+        }
+        if (backlog.readAt().isEmpty()) {
+            return backlog.isDue() ? Optional.of(now) : Optional.empty();
+        }
+        if (part != PicturePart.NODES && !isComplete()) {
+            return Optional.empty();
+        }
+        return pause(part).map(pause -> backlog.readAt().orElseThrow().plus(isWatched ? pause : LONGEST_PAUSE));
+    }
+
+    /// From one question to the next: longer if answers keep the engine busy, but not if they only travel for long.
+    private Optional<Duration> pause(PicturePart part) {
+        Duration work = backlog(part).took().minus(backlog(PicturePart.NODES).took());
+        if (isPolled(part)) {
+            return Optional.of(within(work.multipliedBy(10), POLL_INTERVAL));
+        }
+        if (backlog(part).isUrgent()) {
+            return Optional.of(within(work.multipliedBy(4), EVENT_DELAY));
+        }
+        return part == PicturePart.NODES || backlog(part).isDue() ? Optional.of(LONGEST_PAUSE) : Optional.empty();
+    }
+
+    private static Duration within(Duration pause, Duration least) {
+        return Collections.min(List.of(Collections.max(List.of(pause, least)), LONGEST_PAUSE));
+    }
+
+    private boolean isPolled(PicturePart part) {
+        return part == PicturePart.TASKS && !hasTaskEvents;
+    }
+
+    /// The answers contain all that happened before this time. Call it only if the plan is complete.
+    Duration trueAt() {
+        return backlogs.keySet().stream()
+                .flatMap(part -> (part == PicturePart.NODES || isPolled(part)
+                                ? backlog(part).readAt()
+                                : backlog(part).behindSince())
+                        .stream())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /// How long the answers take that are asked for again and again.
+    Duration took() {
+        PicturePart other = hasTaskEvents ? PicturePart.NODES : PicturePart.TASKS;
+        return Collections.max(
+                List.of(backlog(PicturePart.NODES).took(), backlog(other).took()));
+    }
+
+    /// Since when the question for the nodes has had no answer.
+    Optional<Duration> waitingSince() {
+        return backlog(PicturePart.NODES).askedAt();
+    }
+}

@@ -1,0 +1,51 @@
+package io.panal.web.cluster;
+
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.OwnRights;
+import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
+import io.panal.http.HttpRefusal;
+import java.io.IOException;
+
+/// The location of a task's container, which may be on another engine than the manager's.
+///
+/// @param container its id
+public record TaskContainerAddress(DaemonAddress engine, String container) {
+    /// @param task its id
+    /// @throws HttpRefusal 409 if the task is not running, or this server cannot reach its node's engine
+    public static TaskContainerAddress of(DaemonAddress manager, String task) throws IOException {
+        if (!task.matches("[a-z0-9]{1,25}")) {
+            throw new HttpRefusal(400, "\"%s\" is not a task's id".formatted(task));
+        }
+        try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
+            JsonObject found = engine.get(Operation.TASK_INSPECT, task);
+            String container = found.text("Status.ContainerStatus.ContainerID");
+            if (container.isEmpty() || !found.text("Status.State").equals("running")) {
+                throw new HttpRefusal(409, "the task is not running: it is " + found.text("Status.State"));
+            }
+            String node = found.text("NodeID");
+            // A manager of Panal passes requests on to other nodes.
+            return !OwnRights.read(manager).user().isEmpty()
+                            || node.equals(engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID"))
+                    ? new TaskContainerAddress(manager, container)
+                    : new TaskContainerAddress(engineOf(manager, engine.get(Operation.NODE_INSPECT, node)), container);
+        }
+    }
+
+    /// Assumes that all nodes' engines use the manager's port and the same certificates.
+    private static DaemonAddress engineOf(DaemonAddress manager, JsonObject node) throws HttpRefusal {
+        String name = node.text("Description.Hostname");
+        String address = node.text("Status.Addr");
+        if (!(manager.place() instanceof DaemonAddress.Transport.Tcp tcp)) {
+            throw new HttpRefusal(
+                    409,
+                    "the task runs on %s, whose engine cannot be reached through %s: start the dashboard with --host tcp://... to reach all nodes"
+                            .formatted(name, manager.name()));
+        }
+        var place = new DaemonAddress.Transport.Tcp(address, tcp.port());
+        String host = address.contains(":") ? "[" + address + "]" : address;
+        return new DaemonAddress("tcp://%s:%d".formatted(host, tcp.port()), place, manager.tls());
+    }
+}

@@ -1,0 +1,132 @@
+package io.panal.web.logs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads the Engine API's log of a service or task, with time stamps and details.
+final class LogStreamParser {
+    private static final int LAST_STREAM = 3;
+    private static final int STDERR = 2;
+
+    /// Engines cut lines into parts of 16 KiB.
+    private static final int LONGEST = 64 << 10;
+
+    /// The details are ordered by name, and the log driver's options may add more.
+    private static final Pattern HEAD = Pattern.compile("(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{9}Z) "
+            + "\\S{0,2000}?com\\.docker\\.swarm\\.node\\.id=(\\w{1,64}),com\\.docker\\.swarm\\.service\\.id=(\\w{1,64}),"
+            + "com\\.docker\\.swarm\\.task\\.id=(\\w{1,64})(?:,\\S{0,2000})? ");
+
+    private final Receiver receiver;
+    private Optional<LogMessage.Piece> unended = Optional.empty();
+
+    interface Receiver {
+        void take(LogMessage message) throws InterruptedException;
+    }
+
+    private LogStreamParser(Receiver receiver) {
+        this.receiver = receiver;
+    }
+
+    static void read(InputStream log, Receiver receiver) throws IOException, InterruptedException {
+        var in = new BufferedInputStream(log);
+        in.mark(1);
+        int first = in.read();
+        in.reset();
+        // A frame begins with its stream's number, a terminal's line with its time.
+        if (first > LAST_STREAM) {
+            new LogStreamParser(receiver).readTerminal(new InputStreamReader(in, UTF_8));
+        } else {
+            new LogStreamParser(receiver).readFrames(new DataInputStream(in));
+        }
+    }
+
+    private void readFrames(DataInputStream in) throws IOException, InterruptedException {
+        for (int stream = in.read(); stream >= 0; stream = in.read()) {
+            in.skipNBytes(3);
+            long length = Integer.toUnsignedLong(in.readInt());
+            byte[] bytes = new byte[(int) Math.min(length, 2 * LONGEST)];
+            in.readFully(bytes);
+            in.skipNBytes(length - bytes.length);
+            String text = new String(bytes, UTF_8);
+            Matcher head = HEAD.matcher(text);
+            if (stream == LAST_STREAM || !head.lookingAt()) {
+                receiver.take(new LogMessage.Missing(text.strip()));
+            } else if (length > bytes.length) {
+                pass(piece(head, stream == STDERR, text.substring(head.end()) + "\n"));
+                receiver.take(new LogMessage.Missing("a line of %d bytes was cut".formatted(length)));
+            } else {
+                pass(piece(head, stream == STDERR, text.substring(head.end())));
+            }
+        }
+    }
+
+    private void readTerminal(Reader in) throws IOException, InterruptedException {
+        var line = new StringBuilder();
+        char[] part = new char[8192];
+        for (int count = in.read(part); count >= 0; count = in.read(part)) {
+            for (int at = 0; at < count; at++) {
+                line.append(part[at]);
+                if (part[at] == '\n' || line.length() >= LONGEST) {
+                    split(line, part[at] == '\n');
+                }
+            }
+        }
+        split(line, true);
+    }
+
+    /// Nothing but the next head marks the end of a long line's part.
+    ///
+    /// @param line loses what is passed on
+    /// @param isWhole otherwise its last part may go on, and stays unless it is the only one
+    private void split(StringBuilder line, boolean isWhole) throws InterruptedException {
+        Matcher head = HEAD.matcher(line);
+        int start = 0;
+        int lastHead = 0;
+        while (head.find()) {
+            text(line.substring(start, head.start()));
+            unended = Optional.of(piece(head, false, ""));
+            lastHead = head.start();
+            start = head.end();
+        }
+        if (isWhole || lastHead == 0) {
+            text(line.substring(start));
+            line.setLength(0);
+        } else {
+            line.delete(0, lastHead);
+        }
+    }
+
+    private void text(String text) throws InterruptedException {
+        if (text.isEmpty()) {
+            return;
+        }
+        if (unended.isEmpty()) {
+            receiver.take(new LogMessage.Missing(text.strip()));
+            return;
+        }
+        pass(new LogMessage.Piece(unended.get().from(), unended.get().time(), false, text));
+        if (text.endsWith("\n")) {
+            unended = Optional.empty();
+        }
+    }
+
+    /// While a client follows a log, Panal reports a node that it cannot reach as a line of one of its tasks.
+    private void pass(LogMessage.Piece piece) throws InterruptedException {
+        boolean isReport = piece.text().equals("node " + piece.from().node() + " is not available\n");
+        receiver.take(isReport ? new LogMessage.Missing(piece.text().strip()) : piece);
+    }
+
+    private static LogMessage.Piece piece(Matcher head, boolean isError, String text) {
+        var from = new LogMessage.Origin(head.group(3), head.group(4), head.group(2));
+        return new LogMessage.Piece(from, head.group(1), isError, text);
+    }
+}

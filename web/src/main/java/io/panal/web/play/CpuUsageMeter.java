@@ -1,0 +1,19 @@
+package io.panal.web.play;
+
+import io.panal.machines.model.MachineUsage;
+import io.panal.web.play.SessionView.Load;
+
+/// Computes a machine's current processor use from its total time.
+final class CpuUsageMeter {
+    private long cpuNanos = -1;
+    private long readAt;
+
+    synchronized Load read(MachineUsage usage) {
+        long now = System.nanoTime();
+        boolean isFirst = cpuNanos < 0 || usage.cpuNanos() < cpuNanos;
+        double cores = isFirst || now == readAt ? 0 : (usage.cpuNanos() - cpuNanos) / (double) (now - readAt);
+        cpuNanos = usage.cpuNanos();
+        readAt = now;
+        return new Load(Math.round(cores * 1000) / 1000.0, usage.memoryBytes());
+    }
+}

@@ -1,0 +1,71 @@
+package io.panal.web.play;
+
+import io.panal.images.client.RegistryClient;
+import io.panal.images.mirror.PublicImages;
+import io.panal.images.mirror.MirrorDiskLimits;
+import io.panal.images.registry.ContentFiles;
+import io.panal.images.registry.RegistryServer;
+import io.panal.machines.model.MachineSubnet;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/// A mirror of the public registry for all sessions. Each session reaches it at its own network's gateway.
+public final class RegistryMirror implements Closeable {
+    /// The port that machines use, see `docs/reference/machines.md`.
+    static final int PORT = 5000;
+
+    private static final Logger LOG = System.getLogger(RegistryMirror.class.getName());
+
+    private final RegistryClient client = new RegistryClient("panal-play");
+    private final RegistryServer server;
+    private final Set<MachineSubnet> served = new HashSet<>();
+    private final Set<MachineSubnet> reported = new HashSet<>();
+
+    /// @param directory the directory for its content
+    /// @param cache     for images built from Debian's packages, shared with the lab
+    public RegistryMirror(Path directory, Path cache) throws IOException {
+        // Sessions must not push: all others would run their images. Only the mirror's own client gets permits.
+        this.server = RegistryServer.restricted(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                directory,
+                new ContentFiles(directory.resolve("blobs")),
+                new PublicImages(client, cache, MirrorDiskLimits.on(directory), InstantSource.system()));
+        client.use((_, push) -> Optional.of(server.permit(push)));
+    }
+
+    /// Serves a network if its bridge exists.
+    synchronized void serve(MachineSubnet subnet) {
+        // If a network was removed and created again, the old socket still works, because the address is the same.
+        if (served.contains(subnet)) {
+            return;
+        }
+        try {
+            var address = new InetSocketAddress(subnet.gateway().toString(), PORT);
+            if (NetworkInterface.getByInetAddress(address.getAddress()) != null) {
+                server.listen(address);
+                served.add(subnet);
+            }
+        } catch (IOException taken) {
+            // The machines then use the public registry directly.
+            if (reported.add(subnet)) {
+                LOG.log(Level.WARNING, () -> "no mirror for %s reason=%s".formatted(subnet.cidr(), taken.getMessage()));
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+        client.close();
+    }
+}

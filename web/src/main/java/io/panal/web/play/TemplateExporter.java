@@ -1,0 +1,65 @@
+package io.panal.web.play;
+
+import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
+import io.panal.machines.model.MachineName;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// What runs in a swarm, as requests that create the same in another one.
+///
+/// The API does not return the content of secrets, so services with secrets or configs are omitted.
+record TemplateExporter(MachineEngines engines, MachineName manager) {
+    SessionTemplate template(String name, Map<String, String> title, List<SessionTemplate.Member> members)
+            throws IOException {
+        var networkNames = new HashMap<String, String>();
+        var networks = new ArrayList<Map<String, Object>>();
+        for (JsonObject network :
+                engines.ask(manager, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.NETWORK_LIST))) {
+            networkNames.put(network.text("Id"), network.text("Name"));
+            if (network.text("Scope").equals("swarm") && !network.isTrue("Ingress")) {
+                networks.add(request(network));
+            }
+        }
+        var services = new ArrayList<Map<String, Object>>();
+        for (JsonObject service :
+                engines.ask(manager, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.SERVICE_LIST))) {
+            JsonObject spec = service.tree("Spec");
+            JsonObject container = spec.tree("TaskTemplate.ContainerSpec");
+            if (container.trees("Secrets").isEmpty()
+                    && container.trees("Configs").isEmpty()) {
+                for (JsonObject attached : spec.trees("TaskTemplate.Networks")) {
+                    String id = attached.text("Target");
+                    JsonObject _ = attached.put("Target", networkNames.getOrDefault(id, id));
+                }
+                services.add(known(spec));
+            }
+        }
+        return new SessionTemplate(name, title, members, networks, services, Map.of(), List.of());
+    }
+
+    private static Map<String, Object> request(JsonObject network) {
+        var request = new TreeMap<String, Object>();
+        request.put("Name", network.text("Name"));
+        request.put("Driver", network.text("Driver"));
+        request.put("Attachable", network.isTrue("Attachable"));
+        request.put("Options", network.strings("Options"));
+        request.put("Labels", network.strings("Labels"));
+        ((Map<?, ?>) request.get("Options")).remove("com.docker.network.driver.overlay.vxlanid_list");
+        return request;
+    }
+
+    private static Map<String, Object> known(JsonObject tree) {
+        var known = new TreeMap<String, Object>();
+        tree.map().forEach((name, value) -> {
+            if (value != null) {
+                known.put(name, value);
+            }
+        });
+        return known;
+    }
+}

@@ -1,0 +1,96 @@
+package io.panal.web.lesson;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.web.lesson.CourseRunner.Verdict;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CourseRunnerTest {
+    @TempDir
+    private Path root;
+
+    /// Two machines that record their commands and give the test's answers.
+    private static final class RecordingShell implements MachineShell {
+        private final List<String> asked = new ArrayList<>();
+        private int status;
+        private String output = "";
+
+        @Override
+        public List<String> machines() {
+            return List.of("one", "two");
+        }
+
+        @Override
+        public ScriptResult run(String machine, String script) {
+            asked.add(machine + ": " + script.strip());
+            return new ScriptResult(status, output);
+        }
+
+        @Override
+        public void fault(String machine, String kind, boolean isMended) {
+            asked.add("%s %s %s".formatted(isMended ? "mend" : "fault", kind, machine));
+        }
+    }
+
+    private LessonCourse course(String verify, String solution) throws IOException {
+        return new CourseFiles(root)
+                .write("a/index.json", """
+                        {"title": "A", "details": {"steps": [{"text": "t.md", "verify": "v.sh", "solution": "s.sh"}]}}
+                        """)
+                .write("a/t.md", "")
+                .write("a/v.sh", verify)
+                .write("a/s.sh", solution)
+                .read("a");
+    }
+
+    @Test
+    void aScriptRunsWhereItsLinesSay() throws IOException {
+        RecordingShell machines = new RecordingShell();
+        machines.output = "TOKEN\n";
+
+        new CourseRunner(course("true", """
+                #!/bin/bash
+                #panal: on two
+                join {{KEY = one: token -q}}
+                #panal: fault kill two
+                #panal: mend kill two
+                """), machines).solve(0);
+
+        assertThat(machines.asked)
+                .containsExactly("one: token -q", "two: join TOKEN", "fault kill two", "mend kill two");
+    }
+
+    @Test
+    void aCheckSpeaksTheReadersLanguage() throws IOException {
+        RecordingShell machines = new RecordingShell();
+        machines.status = 1;
+        machines.output = "en: Not yet.\nes: Todavía no.\n3 of 5\n";
+        CourseRunner tutor = new CourseRunner(course("check", "true"), machines);
+
+        assertThat(tutor.verify(0, "es")).isEqualTo(new Verdict(false, "Todavía no.\n3 of 5"));
+        assertThat(tutor.verify(0, "en")).isEqualTo(new Verdict(false, "Not yet.\n3 of 5"));
+    }
+
+    @Test
+    void aSolutionThatFailsIsTold() throws IOException {
+        RecordingShell machines = new RecordingShell();
+        machines.status = 1;
+        machines.output = "no such service\n";
+        CourseRunner tutor = new CourseRunner(course("true", "docker service rm web"), machines);
+
+        assertThatThrownBy(() -> tutor.solve(0)).hasMessageContaining("no such service");
+    }
+
+    @Test
+    void anOrderThatIsNoneIsTold() {
+        assertThatThrownBy(() -> course("#panal: explode two", "true"))
+                .hasMessageContaining("v.sh")
+                .hasMessageContaining("unknown instruction");
+    }
+}

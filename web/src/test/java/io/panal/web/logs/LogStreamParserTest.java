@@ -1,0 +1,74 @@
+package io.panal.web.logs;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LogStreamParserTest {
+    private static final String TIME = "2026-01-02T03:04:05.000000006Z";
+
+    @Test
+    void framesTellStreamsAndFailuresApart() throws Exception {
+        String log = frame(1, head("a") + "out \u00ff\n")
+                + frame(2, head("b") + "err\n")
+                + frame(2, head("b") + "node n is not available\n")
+                + frame(3, "incomplete\n");
+
+        assertThat(read(log))
+                .containsExactly(
+                        piece("a", false, "out \ufffd\n"),
+                        piece("b", true, "err\n"),
+                        new LogMessage.Missing("node n is not available"),
+                        new LogMessage.Missing("incomplete"));
+    }
+
+    @Test
+    void aFrameThatBreaksOffIsNoLine() {
+        String whole = frame(1, head("a") + "out\n");
+
+        assertThatThrownBy(() -> read(whole.substring(0, whole.length() - 2))).isInstanceOf(EOFException.class);
+    }
+
+    @Test
+    void thePartsOfATerminalsLongLineLoseTheirHeads() throws Exception {
+        String part = "x".repeat(16_384);
+        String log = (head("a") + part).repeat(9) + head("b") + "between\r\n" + head("a") + "end";
+
+        List<LogMessage> read = read(log);
+
+        assertThat(read.subList(0, 9)).containsOnly(piece("a", false, part));
+        assertThat(read.subList(9, read.size()))
+                .containsExactly(piece("b", false, "between\r\n"), piece("a", false, "end"));
+    }
+
+    /// The details of a log driver's option `env` are left out: readers see no environment.
+    private static String head(String task) {
+        return TIME + " A=secret,com.docker.swarm.node.id=n,com.docker.swarm.service.id=s,com.docker.swarm.task.id="
+                + task + ",tag=x ";
+    }
+
+    private static String frame(int stream, String text) {
+        byte[] head = ByteBuffer.allocate(8)
+                .putInt(stream << 24)
+                .putInt(text.length())
+                .array();
+        return new String(head, ISO_8859_1) + text;
+    }
+
+    private static LogMessage piece(String task, boolean isError, String text) {
+        return new LogMessage.Piece(new LogMessage.Origin("s", task, "n"), TIME, isError, text);
+    }
+
+    private static List<LogMessage> read(String bytes) throws Exception {
+        List<LogMessage> messages = new ArrayList<>();
+        LogStreamParser.read(new ByteArrayInputStream(bytes.getBytes(ISO_8859_1)), messages::add);
+        return messages;
+    }
+}

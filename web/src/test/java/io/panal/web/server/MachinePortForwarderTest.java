@@ -1,0 +1,181 @@
+package io.panal.web.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(60)
+class MachinePortForwarderTest {
+    /// Below the ports that the kernel chooses, on an address that nothing else uses.
+    private static final PortRange RANGE = new PortRange(18881, 18884);
+
+    private static final InetAddress HOST = InetAddress.ofLiteral("127.0.35.1");
+
+    private final MachinePortForwarder forwarder = new MachinePortForwarder(HOST, Optional.of(RANGE));
+    private ServerSocket application;
+
+    @BeforeEach
+    void listen() throws IOException {
+        application = new ServerSocket(0, 1, HOST);
+        application.setSoTimeout(30_000);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        forwarder.close();
+        application.close();
+    }
+
+    private URI open(String student, int port) throws IOException {
+        var target = new MachinePortForwarder.Target("key-of-" + student, new InetSocketAddress(HOST, port));
+        return URI.create(forwarder.open(HOST.getHostAddress(), target, student));
+    }
+
+    private static Socket send(URI link, String text) throws IOException {
+        var socket = new Socket(HOST, link.getPort());
+        socket.setSoTimeout(30_000);
+        write(socket, text);
+        return socket;
+    }
+
+    private static void write(Socket socket, String text) throws IOException {
+        socket.getOutputStream().write(text.replace("\n", "\r\n").getBytes(UTF_8));
+    }
+
+    private static MessageHead get(URI link, String path, String cookie) throws IOException {
+        try (Socket browser = send(link, "GET %s HTTP/1.1\nCookie: %s\n\n".formatted(path, cookie))) {
+            return MessageHead.read(browser.getInputStream());
+        }
+    }
+
+    private static String cookie(URI link) throws IOException {
+        return get(link, link.getPath(), "").values("Set-Cookie").getFirst().replaceFirst(";.*", "");
+    }
+
+    private static String rest(Socket socket) throws IOException {
+        return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+
+    @Test
+    void thousandsOfTinyHeadersAreNotKept() {
+        var head = new ByteArrayInputStream(("a\n".repeat(10_000) + "\n").getBytes(StandardCharsets.US_ASCII));
+
+        assertThatThrownBy(() -> MessageHead.read(head)).hasMessageContaining("256 lines");
+    }
+
+    @Test
+    void onlyThePortsOwnPassOpensIt() throws IOException {
+        URI link = open("ana", 1);
+        URI other = open("luis", 1);
+
+        assertThat(link.toString()).doesNotContain("key-of");
+        assertThat(get(link, "/", "").subject()).isEqualTo("403");
+        assertThat(get(link, other.getPath(), cookie(other)).subject()).isEqualTo("403");
+        assertThat(get(link, "/", cookie(link)).subject())
+                .as("admitted, but nothing listens")
+                .isEqualTo("502");
+    }
+
+    @Test
+    void anApplicationNeitherSeesNorSetsPassesEvenIfItKeepsTheConnection() throws IOException {
+        URI link = open("ana", application.getLocalPort());
+        String cookies = "Cookie: %s; own=1; %s\n".formatted(cookie(open("luis", 1)), cookie(link));
+
+        try (Socket browser = send(link, "POST /form HTTP/1.1\n" + cookies + "Content-Length: 3\n\na=b");
+                Socket served = application.accept()) {
+            MessageHead request = MessageHead.read(served.getInputStream());
+            write(served, """
+                    HTTP/1.1 100 Continue
+
+                    HTTP/1.1 200 OK
+                    Connection: keep-alive
+                    Set-Cookie: panal-pass-1=x
+                    Set-Cookie: own=2
+
+                    hello""");
+            assertThat(MessageHead.read(browser.getInputStream()).subject()).isEqualTo("100");
+            MessageHead response = MessageHead.read(browser.getInputStream());
+            write(browser, "GET /second HTTP/1.1\n" + cookies + "\n");
+            browser.shutdownOutput();
+
+            assertThat(request.values("Cookie")).containsExactly("own=1");
+            assertThat(rest(served)).isEqualTo("a=b");
+            assertThat(response.values("Set-Cookie")).containsExactly("own=2");
+            assertThat(response.values("Connection")).containsExactly("close");
+            served.shutdownOutput();
+            assertThat(rest(browser)).isEqualTo("hello");
+        }
+    }
+
+    @Test
+    void aWebsocketNeedsThePassAndThePortsOwnPage() throws IOException {
+        URI link = open("ana", application.getLocalPort());
+        String upgrade = "GET /live HTTP/1.1\nHost: class:1\nUpgrade: websocket\nOrigin: http://%s\nCookie: %s\n\n";
+        for (String refused : List.of(upgrade.formatted("class:1", ""), upgrade.formatted("class:2", cookie(link)))) {
+            try (Socket browser = send(link, refused)) {
+                assertThat(rest(browser)).startsWith("HTTP/1.1 403");
+            }
+        }
+
+        try (Socket browser = send(link, upgrade.formatted("class:1", cookie(link)));
+                Socket served = application.accept()) {
+            assertThat(MessageHead.read(served.getInputStream()).values("Cookie"))
+                    .isEmpty();
+            write(served, "HTTP/1.1 101 Switching Protocols\nConnection: Upgrade\n\ndown");
+            assertThat(MessageHead.read(browser.getInputStream()).values("Connection"))
+                    .containsExactly("Upgrade");
+            write(browser, "up");
+            browser.shutdownOutput();
+            assertThat(rest(served)).isEqualTo("up");
+            served.shutdownOutput();
+            assertThat(rest(browser)).isEqualTo("down");
+        }
+    }
+
+    @Test
+    void aStudentWhoOpensManyPortsLosesOnlyTheirOwn() throws IOException {
+        try (var otherProgram = new ServerSocket(RANGE.first(), 1, HOST)) {
+            URI before = open("ana", 1);
+            for (int port = 1; port <= 20; port++) {
+                assertThat(open("greedy", port).getPort()).isBetween(otherProgram.getLocalPort() + 1, RANGE.last());
+            }
+            URI after = open("luis", 1);
+
+            assertThat(get(before, before.getPath(), "").subject()).isEqualTo("303");
+            assertThat(get(after, after.getPath(), "").subject()).isEqualTo("303");
+        }
+    }
+
+    @Test
+    void thePortsOfAnEndedSessionClose() throws IOException {
+        URI link = open("ana", 1);
+
+        forwarder.forget("key-of-ana");
+
+        assertThatThrownBy(() -> cookie(link)).isInstanceOf(ConnectException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "8881", "0-5", "9-8", "1-65536", "a-b"})
+    void theseAreNoRanges(String text) {
+        assertThat(PortRange.parse(text)).isEmpty();
+    }
+}
